@@ -95,11 +95,10 @@ final class Linkage {
    */
   private boolean has(String owner, String member) {
     return type(owner)
-        .map(
-            type ->
-                type.members.contains(member)
-                    || (!member.startsWith("<init>")
-                        && type.supertypes.stream().anyMatch(parent -> has(parent, member))))
+        .map(type ->
+            type.members.contains(member)
+                || (!member.startsWith("<init>")
+                    && type.supertypes.stream().anyMatch(parent -> has(parent, member))))
         .orElse(true);
   }
 

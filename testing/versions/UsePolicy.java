@@ -25,13 +25,12 @@ final class UsePolicy {
 
     Echo.callAndClose(policy.channel(channel));
     AtomicInteger attempts = new AtomicInteger();
-    policy.call(
-        () -> {
-          if (attempts.incrementAndGet() == 1) {
-            throw new ConnectException("refused");
-          }
-          return "done";
-        });
+    policy.call(() -> {
+      if (attempts.incrementAndGet() == 1) {
+        throw new ConnectException("refused");
+      }
+      return "done";
+    });
 
     long timed =
         meters.get("quorate.resilience.attempt.duration").timers().stream()

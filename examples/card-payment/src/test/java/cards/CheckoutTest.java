@@ -79,11 +79,10 @@ class CheckoutTest extends OrderFixture {
   @Test
   @Order(6)
   void an_early_webhook_is_kept_and_its_duplicates_are_ignored() {
-    provider.beforeNextResponse(
-        () -> {
-          deliverWebhooks();
-          deliverWebhooks();
-        });
+    provider.beforeNextResponse(() -> {
+      deliverWebhooks();
+      deliverWebhooks();
+    });
     place(Card.GOOD);
     pack();
     expect(Done.class, 0, 40);

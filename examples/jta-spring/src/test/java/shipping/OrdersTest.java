@@ -53,11 +53,10 @@ class OrdersTest {
   @Order(2)
   void a_rollback_discards_the_message() {
     shop.getBean(TransactionTemplate.class)
-        .executeWithoutResult(
-            transaction -> {
-              shop.getBean(Orders.class).place("desk");
-              transaction.setRollbackOnly();
-            });
+        .executeWithoutResult(transaction -> {
+          shop.getBean(Orders.class).place("desk");
+          transaction.setRollbackOnly();
+        });
 
     expect("rolled back after sending", "desk", 0);
   }

@@ -103,9 +103,8 @@ class BookingTest {
         .put()
         .uri(url(service) + "/bookings/{id}", id)
         .body(booking)
-        .exchange(
-            (request, response) ->
-                response.getStatusCode().value() + " " + response.bodyTo(String.class));
+        .exchange((request, response) ->
+            response.getStatusCode().value() + " " + response.bodyTo(String.class));
   }
 
   private static String url(ApplicationContext service) {

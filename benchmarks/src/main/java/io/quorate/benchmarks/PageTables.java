@@ -196,10 +196,9 @@ final class PageTables {
                 row -> loads.stream().anyMatch(load -> row.metric().equals(metric + "@" + load)))
             .map(Row::unit)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        metric + ": not in " + report.name() + ".json (expected: a metric)"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    metric + ": not in " + report.name() + ".json (expected: a metric)"));
     return switch (metric) {
       case "throughput" -> unit;
       case "forces" -> "forced writes " + unit;
@@ -304,11 +303,10 @@ final class PageTables {
     return report.findings().stream()
         .filter(finding -> finding.trap().equals(trap) && finding.subject().equals(subject))
         .map(Finding::verdict)
-        .map(
-            verdict -> {
-              String word = verdict.name().toLowerCase(Locale.ROOT);
-              return verdict.isSafe() ? word : "**" + word + "**";
-            })
+        .map(verdict -> {
+          String word = verdict.name().toLowerCase(Locale.ROOT);
+          return verdict.isSafe() ? word : "**" + word + "**";
+        })
         .findFirst()
         .orElse("");
   }

@@ -39,10 +39,8 @@ enum SagaScenario {
     return Stream.of(values())
         .filter(each -> each.label.equals(label))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "--workload: " + label + " (expected: list or hot-key)"));
+        .orElseThrow(() ->
+            new IllegalArgumentException("--workload: " + label + " (expected: list or hot-key)"));
   }
 
   /** Returns the base name of the result file. */

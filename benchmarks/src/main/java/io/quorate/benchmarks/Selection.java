@@ -65,11 +65,10 @@ record Selection(
    */
   Benchmark counted(Benchmark all) {
     Benchmark countable =
-        all.only(
-            each ->
-                each.site() == SubjectSpec.Site.LOCAL
-                    && !each.name().startsWith("outbox")
-                    && !each.equals(Catalog.CONTROL));
+        all.only(each ->
+            each.site() == SubjectSpec.Site.LOCAL
+                && !each.name().startsWith("outbox")
+                && !each.equals(Catalog.CONTROL));
     return withLoads(matching(countable, each -> true), subjects == null ? "" : "-selected");
   }
 

@@ -139,10 +139,9 @@ final class ResultPagesTest {
   private static Benchmark published(Report report) {
     Benchmark all = Catalog.named(report.name()).orElseThrow();
     return all.only(SubjectSpec::byDefault)
-        .only(
-            each ->
-                report.notEqual().stream()
-                    .noneMatch(note -> note.startsWith("Skipped \"" + each.name() + "\"")));
+        .only(each ->
+            report.notEqual().stream()
+                .noneMatch(note -> note.startsWith("Skipped \"" + each.name() + "\"")));
   }
 
   @Test

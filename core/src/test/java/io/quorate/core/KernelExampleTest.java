@@ -86,14 +86,13 @@ final class KernelExampleTest {
     var blocked = new CountDownLatch(1);
     var unlocked = new CompletableFuture<Void>();
     HttpServer server =
-        KernelExample.serve(
-            (ref, body) -> {
-              if (new String(body, UTF_8).equals("sofa")) {
-                blocked.countDown();
-                unlocked.join();
-              }
-              return new Verdict.Ok(body);
-            });
+        KernelExample.serve((ref, body) -> {
+          if (new String(body, UTF_8).equals("sofa")) {
+            blocked.countDown();
+            unlocked.join();
+          }
+          return new Verdict.Ok(body);
+        });
     try {
       var sofa =
           CompletableFuture.supplyAsync(() -> hold(server, "sofa"), Thread::startVirtualThread);

@@ -37,26 +37,25 @@ final class Etcd {
     String cluster =
         peers.entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
     Etcd etcd = new Etcd();
-    peers.forEach(
-        (name, peerUrl) -> {
-          int port = Ports.reserve();
-          etcd.urls.add("http://127.0.0.1:" + port);
-          List<String> flags =
-              List.of(
-                  "--name=" + name,
-                  "--data-dir=" + data.resolve(name),
-                  "--listen-client-urls=" + etcd.urls.getLast(),
-                  "--listen-peer-urls=" + peerUrl,
-                  "--initial-advertise-peer-urls=" + peerUrl,
-                  "--auto-compaction-retention=1h",
-                  "--initial-cluster=" + cluster);
-          etcd.nodes.add(
-              new Node(
-                  name,
-                  port,
-                  EtcdMain.READY,
-                  () -> launcher.start(name, EtcdMain.class, flags, Map.of())));
-        });
+    peers.forEach((name, peerUrl) -> {
+      int port = Ports.reserve();
+      etcd.urls.add("http://127.0.0.1:" + port);
+      List<String> flags =
+          List.of(
+              "--name=" + name,
+              "--data-dir=" + data.resolve(name),
+              "--listen-client-urls=" + etcd.urls.getLast(),
+              "--listen-peer-urls=" + peerUrl,
+              "--initial-advertise-peer-urls=" + peerUrl,
+              "--auto-compaction-retention=1h",
+              "--initial-cluster=" + cluster);
+      etcd.nodes.add(
+          new Node(
+              name,
+              port,
+              EtcdMain.READY,
+              () -> launcher.start(name, EtcdMain.class, flags, Map.of())));
+    });
     Node.launch(etcd.nodes);
     return etcd;
   }

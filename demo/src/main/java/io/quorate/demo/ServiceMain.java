@@ -106,10 +106,9 @@ public final class ServiceMain {
 
   private void haltSettlement() {
     requireNonNull(replica, "replica")
-        .interruptSettlement(
-            () -> {
-              System.out.println(HALTED);
-              new Semaphore(0).acquireUninterruptibly(); // Blocks until the process is killed.
-            });
+        .interruptSettlement(() -> {
+          System.out.println(HALTED);
+          new Semaphore(0).acquireUninterruptibly(); // Blocks until the process is killed.
+        });
   }
 }

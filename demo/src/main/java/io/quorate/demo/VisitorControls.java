@@ -125,15 +125,14 @@ final class VisitorControls implements Controls {
 
   private void heal(Duration after, Repair repair) {
     repairs.add(
-        Thread.startVirtualThread(
-            () -> {
-              try {
-                Thread.sleep(after);
-                repair.run();
-              } catch (IOException | InterruptedException | IllegalStateException failed) {
-                screen.event("failed", failed.toString());
-              }
-            }));
+        Thread.startVirtualThread(() -> {
+          try {
+            Thread.sleep(after);
+            repair.run();
+          } catch (IOException | InterruptedException | IllegalStateException failed) {
+            screen.event("failed", failed.toString());
+          }
+        }));
   }
 
   /** Waits until every killed or paused process is running again, and returns the kills. */

@@ -88,10 +88,9 @@ final class DemoProcess implements AutoCloseable {
     return Stream.concat(
             process.handle().descendants(),
             ProcessHandle.allProcesses()
-                .filter(
-                    other ->
-                        other.info().commandLine().orElse("").contains(root.toString())
-                            && other.pid() != process.pid()))
+                .filter(other ->
+                    other.info().commandLine().orElse("").contains(root.toString())
+                        && other.pid() != process.pid()))
         .distinct()
         .toList();
   }

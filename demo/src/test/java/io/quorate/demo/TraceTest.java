@@ -47,13 +47,10 @@ final class TraceTest {
 
       List<Span> undone =
           traces(zipkin, "spanName=cancel+hold-stock").stream()
-              .filter(
-                  trace ->
-                      trace.stream()
-                          .anyMatch(span -> span.tag("quorate.tx.outcome").equals("undone")))
-              .filter(
-                  trace ->
-                      trace.stream().allMatch(span -> span.tag("quorate.tx.recovered").isEmpty()))
+              .filter(trace ->
+                  trace.stream().anyMatch(span -> span.tag("quorate.tx.outcome").equals("undone")))
+              .filter(trace ->
+                  trace.stream().allMatch(span -> span.tag("quorate.tx.recovered").isEmpty()))
               .findFirst()
               .orElseThrow();
       undone.forEach(span -> System.out.println(ancestry(undone, span)));
@@ -67,11 +64,10 @@ final class TraceTest {
 
       assertThat(traces(zipkin, "spanName=saga+place-order&annotationQuery=quorate.tx.recovered"))
           .isNotEmpty()
-          .allSatisfy(
-              trace ->
-                  assertThat(trace)
-                      .filteredOn(span -> span.name().equals("saga place-order"))
-                      .allMatch(span -> ancestry(trace, span).startsWith("quorate-gateway")));
+          .allSatisfy(trace ->
+              assertThat(trace)
+                  .filteredOn(span -> span.name().equals("saga place-order"))
+                  .allMatch(span -> ancestry(trace, span).startsWith("quorate-gateway")));
     }
   }
 
@@ -104,15 +100,14 @@ final class TraceTest {
   private static List<Span> spans(JsonArray trace) {
     return trace.asList().stream()
         .map(JsonElement::getAsJsonObject)
-        .map(
-            span ->
-                new Span(
-                    text(span, "id"),
-                    text(span, "parentId"),
-                    text(span, "name"),
-                    text(span.getAsJsonObject("localEndpoint"), "serviceName"),
-                    text(span.getAsJsonObject("remoteEndpoint"), "serviceName"),
-                    span.getAsJsonObject("tags")))
+        .map(span ->
+            new Span(
+                text(span, "id"),
+                text(span, "parentId"),
+                text(span, "name"),
+                text(span.getAsJsonObject("localEndpoint"), "serviceName"),
+                text(span.getAsJsonObject("remoteEndpoint"), "serviceName"),
+                span.getAsJsonObject("tags")))
         .toList();
   }
 

@@ -131,13 +131,12 @@ final class DefaultRules {
     Map<String, @Nullable Object> nestedDefaults = Defaults.options(nested.apply(1));
     List<String> unmentioned = new ArrayList<>();
     Defaults.options(first)
-        .forEach(
-            (option, value) -> {
-              if (!Objects.equals(value, nestedDefaults.get(option))
-                  && Defaults.forms(value).stream().noneMatch((cell + rest)::contains)) {
-                unmentioned.add(option + " " + Defaults.form(value));
-              }
-            });
+        .forEach((option, value) -> {
+          if (!Objects.equals(value, nestedDefaults.get(option))
+              && Defaults.forms(value).stream().noneMatch((cell + rest)::contains)) {
+            unmentioned.add(option + " " + Defaults.form(value));
+          }
+        });
     boolean same = Defaults.options(first).equals(nestedDefaults);
     return same && !statesValue(cell, first)
         ? Defaults.form(first)

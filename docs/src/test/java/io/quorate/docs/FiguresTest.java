@@ -45,10 +45,8 @@ final class FiguresTest {
                 .matcher(Repository.read(Repository.ROOT.resolve(readme)))
                 .results())
         .isNotEmpty()
-        .allSatisfy(
-            figure ->
-                assertThat(tables)
-                    .containsPattern(
-                        "\\| " + Pattern.quote(figure.group()) + "( [\\[(][^|]+)? \\|\n"));
+        .allSatisfy(figure ->
+            assertThat(tables)
+                .containsPattern("\\| " + Pattern.quote(figure.group()) + "( [\\[(][^|]+)? \\|\n"));
   }
 }

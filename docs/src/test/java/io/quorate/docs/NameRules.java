@@ -189,10 +189,9 @@ final class NameRules {
     Set<String> names = new TreeSet<>(groups(WARNING, librarySources.toString()));
     names.removeIf(name -> documented.stream().anyMatch(span -> span.startsWith(name)));
     Stream.concat(columns.keySet().stream(), telemetry.stream())
-        .filter(
-            name ->
-                !documented.contains(name)
-                    && !documented.contains(SHORT.matcher(name).replaceAll("$1$2")))
+        .filter(name ->
+            !documented.contains(name)
+                && !documented.contains(SHORT.matcher(name).replaceAll("$1$2")))
         .forEach(names::add);
     return names.stream().map(name -> new Finding(where, 0, "no page mentions " + name)).toList();
   }

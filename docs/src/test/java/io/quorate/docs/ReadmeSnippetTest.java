@@ -153,14 +153,13 @@ final class ReadmeSnippetTest {
   @Test
   void translations_show_the_same_code() {
     List<Finding> findings = new ArrayList<>();
-    pages.forEach(
-        (name, page) -> {
-          if (SnippetRules.isTranslation(name)) {
-            String english = name.replace(".zh-CN.md", ".md");
-            Markdown original = requireNonNull(pages.get(english), name + " translates nothing");
-            findings.addAll(SnippetRules.compareTranslation(original, page));
-          }
-        });
+    pages.forEach((name, page) -> {
+      if (SnippetRules.isTranslation(name)) {
+        String english = name.replace(".zh-CN.md", ".md");
+        Markdown original = requireNonNull(pages.get(english), name + " translates nothing");
+        findings.addAll(SnippetRules.compareTranslation(original, page));
+      }
+    });
     assertThat(findings).isEmpty();
     assertThat(pages).containsKeys("README.md", "README.zh-CN.md");
   }

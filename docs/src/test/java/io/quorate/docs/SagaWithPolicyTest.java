@@ -56,13 +56,12 @@ class SagaWithPolicyTest {
     var saga = SagaDefinition.named("order", 1, String.class).then(step).build();
     RuntimeConfig config =
         RuntimeConfig.defaults()
-            .withObserver(
-                event -> {
-                  if (event instanceof TxEvent.Answered answered
-                      && answered.verdict() instanceof Verdict.Unknown) {
-                    rejections.countDown();
-                  }
-                });
+            .withObserver(event -> {
+              if (event instanceof TxEvent.Answered answered
+                  && answered.verdict() instanceof Verdict.Unknown) {
+                rejections.countDown();
+              }
+            });
 
     try (var log = SimTransactionLog.on(InstantSource.system());
         var sagas = SagaCoordinator.open(log, config, saga)) {

@@ -35,13 +35,12 @@ record SagaWithTwoPhaseExample(
   /** Commits the barrier row atomically with the updates in both databases. */
   private Verdict transferOnce(BranchRef call, long cents) throws SQLException {
     Outcome<Verdict> outcome =
-        coordinator.run(
-            tx -> {
-              Function<byte[], byte[]> same = Function.identity();
-              return barrier
-                  .run(tx.connection(customer), call, same, same, bank -> transfer(tx, cents))
-                  .toVerdict(same);
-            });
+        coordinator.run(tx -> {
+          Function<byte[], byte[]> same = Function.identity();
+          return barrier
+              .run(tx.connection(customer), call, same, same, bank -> transfer(tx, cents))
+              .toVerdict(same);
+        });
     return outcome instanceof Outcome.Done<Verdict>(TxId id, Verdict answer)
         ? answer
         : new Verdict.Unknown(outcome.toString()); // The barrier makes a retry safe.

@@ -204,12 +204,11 @@ final class SnippetRules {
 
   private static List<String> codeBlocks(Markdown file) {
     return file.blocks().stream()
-        .map(
-            block ->
-                block.language().equals("mermaid")
-                        || block.language().equals("text") && block.marker().isEmpty()
-                    ? block.language()
-                    : block.language() + "\n" + normalize(block.language(), block.text()))
+        .map(block ->
+            block.language().equals("mermaid")
+                    || block.language().equals("text") && block.marker().isEmpty()
+                ? block.language()
+                : block.language() + "\n" + normalize(block.language(), block.text()))
         .toList();
   }
 

@@ -105,21 +105,19 @@ final class OrderWithABugTest {
         if (isAsync) {
           policy
               .idempotent()
-              .callAsync(
-                  () ->
-                      fails.test(operation, order)
-                          ? CompletableFuture.<String>failedFuture(new IOException("HTTP 500"))
-                          : CompletableFuture.completedFuture(order))
+              .callAsync(() ->
+                  fails.test(operation, order)
+                      ? CompletableFuture.<String>failedFuture(new IOException("HTTP 500"))
+                      : CompletableFuture.completedFuture(order))
               .toCompletableFuture()
               .join();
         } else {
-          policy.call(
-              () -> {
-                if (fails.test(operation, order)) {
-                  throw new IllegalStateException("HTTP 500");
-                }
-                return order;
-              });
+          policy.call(() -> {
+            if (fails.test(operation, order)) {
+              throw new IllegalStateException("HTTP 500");
+            }
+            return order;
+          });
         }
       };
     }

@@ -73,11 +73,10 @@ class BlueGreenTest {
             ServerServiceDefinition.builder(shop)
                 .addMethod(
                     ShopGrpc.getGetItemMethod(),
-                    ServerCalls.asyncUnaryCall(
-                        (request, response) -> {
-                          response.onNext(item);
-                          response.onCompleted();
-                        }))
+                    ServerCalls.asyncUnaryCall((request, response) -> {
+                      response.onNext(item);
+                      response.onCompleted();
+                    }))
                 .build())
         .addService(ProtoReflectionServiceV1.newInstance())
         .build()

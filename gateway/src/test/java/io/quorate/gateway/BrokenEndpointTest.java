@@ -110,9 +110,8 @@ class BrokenEndpointTest {
     Map<String, List<CompletableFuture<Integer>>> sent = new HashMap<>();
     Runnable postToAll =
         () ->
-            routes.forEach(
-                (name, route) ->
-                    sent.computeIfAbsent(name, none -> new ArrayList<>()).add(route.post()));
+            routes.forEach((name, route) ->
+                sent.computeIfAbsent(name, none -> new ArrayList<>()).add(route.post()));
     try (ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor()) {
       for (int i = 0; i < 2_200; i++) {
         var unused = pace.schedule(postToAll, 10L * i, TimeUnit.MILLISECONDS);

@@ -91,14 +91,13 @@ class CanaryTest {
 
   private List<Integer> canaryUsers(Gateway gateway) {
     return IntStream.range(0, 400)
-        .filter(
-            user -> {
-              try {
-                return reachesCanary(gateway, "X-User", "user-" + user);
-              } catch (Exception e) {
-                throw new IllegalStateException(e);
-              }
-            })
+        .filter(user -> {
+          try {
+            return reachesCanary(gateway, "X-User", "user-" + user);
+          } catch (Exception e) {
+            throw new IllegalStateException(e);
+          }
+        })
         .boxed()
         .toList();
   }

@@ -44,18 +44,17 @@ class DeadlineTest {
   void expired_deadline_cancels_the_upstream_call() throws Exception {
     ManagedChannel channel = Shop.channel(shop.port());
     await()
-        .until(
-            () -> {
-              var client =
-                  ShopGrpc.newBlockingStub(channel).withDeadlineAfter(300, TimeUnit.MILLISECONDS);
-              StatusRuntimeException late =
-                  catchThrowableOfType(
-                      StatusRuntimeException.class,
-                      () -> client.watchItems(ENDLESS).forEachRemaining(item -> {}));
-              assertThat(late.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-              // The deadline may expire before the call reaches the service.
-              return shop.service.watched.get() > 0;
-            });
+        .until(() -> {
+          var client =
+              ShopGrpc.newBlockingStub(channel).withDeadlineAfter(300, TimeUnit.MILLISECONDS);
+          StatusRuntimeException late =
+              catchThrowableOfType(
+                  StatusRuntimeException.class,
+                  () -> client.watchItems(ENDLESS).forEachRemaining(item -> {}));
+          assertThat(late.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+          // The deadline may expire before the call reaches the service.
+          return shop.service.watched.get() > 0;
+        });
     assertThat(shop.service.cancelled.await(60, TimeUnit.SECONDS)).isTrue();
     channel.shutdownNow();
   }

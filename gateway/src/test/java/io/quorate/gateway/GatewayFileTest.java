@@ -177,14 +177,13 @@ class GatewayFileTest {
     try (Gateway gateway = Gateway.start(file)) {
       // Reflection has a short deadline, and is repeated if a service misses it.
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(gateway.routes())
-                      .filteredOn(line -> line.contains(" not known yet: "))
-                      .singleElement()
-                      .asString()
-                      .startsWith("shop.Late: its paths are not known yet: ")
-                      .contains("127.0.0.1:" + late.port()));
+          .untilAsserted(() ->
+              assertThat(gateway.routes())
+                  .filteredOn(line -> line.contains(" not known yet: "))
+                  .singleElement()
+                  .asString()
+                  .startsWith("shop.Late: its paths are not known yet: ")
+                  .contains("127.0.0.1:" + late.port()));
       assertThat(gateway.routes().getLast()).startsWith("shop.Late: ");
       assertThat(get(gateway, "/v1/items/tea").statusCode()).isEqualTo(200);
       HttpResponse<String> unknown = get(gateway, "/v1/late");
@@ -238,17 +237,16 @@ class GatewayFileTest {
     try (Gateway gateway = Shop.start(file)) {
       Thread caller =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    while (!isOver.get()) {
-                      try {
-                        calls.incrementAndGet();
-                        failed.addAndGet(get(gateway, "/v1/items/tea").statusCode() == 200 ? 0 : 1);
-                      } catch (Exception e) {
-                        failed.incrementAndGet();
-                      }
-                    }
-                  });
+              .start(() -> {
+                while (!isOver.get()) {
+                  try {
+                    calls.incrementAndGet();
+                    failed.addAndGet(get(gateway, "/v1/items/tea").statusCode() == 200 ? 0 : 1);
+                  } catch (Exception e) {
+                    failed.incrementAndGet();
+                  }
+                }
+              });
       for (int i = 0; i < 50 || calls.get() < 50; i++) {
         assertThat(Thread.interrupted()).isFalse();
         String policy = "    policy: timeout=%ds%n".formatted(i + 60);

@@ -143,10 +143,9 @@ class GrpcTest {
                 .toList();
         var responses =
             names.stream()
-                .map(
-                    name ->
-                        ShopGrpc.newFutureStub(narrow)
-                            .getItem(GetItemRequest.newBuilder().setName(name).build()))
+                .map(name ->
+                    ShopGrpc.newFutureStub(narrow)
+                        .getItem(GetItemRequest.newBuilder().setName(name).build()))
                 .toList();
         for (int i = 0; i < names.size(); i++) {
           assertThat(responses.get(i).get().getName()).isEqualTo(names.get(i));

@@ -124,22 +124,19 @@ class InteropTest {
     String named = any + ", {name: grpc.testing.TestService, TO, descriptors: test.pb, ";
     List<Method> tests =
         Stream.of(AbstractInteropTest.class.getMethods())
-            .filter(
-                each ->
-                    Stream.of(each.getAnnotations())
-                        .anyMatch(mark -> mark.annotationType().getSimpleName().equals("Test")))
+            .filter(each ->
+                Stream.of(each.getAnnotations())
+                    .anyMatch(mark -> mark.annotationType().getSimpleName().equals("Test")))
             .filter(each -> !DIRECT_ONLY.contains(each.getName()))
             .sorted(Comparator.comparing(Method::getName))
             .toList();
     assertThat(tests).hasSizeGreaterThan(30);
     return Stream.of(any, named + "timeout: none}", named + "policy: timeout=2h}")
-        .flatMap(
-            route ->
-                tests.stream()
-                    .map(
-                        test ->
-                            DynamicTest.dynamicTest(
-                                test.getName() + " with " + route,
-                                () -> new Suite(files.resolve("gateway.yaml"), route).run(test))));
+        .flatMap(route ->
+            tests.stream()
+                .map(test ->
+                    DynamicTest.dynamicTest(
+                        test.getName() + " with " + route,
+                        () -> new Suite(files.resolve("gateway.yaml"), route).run(test))));
   }
 }

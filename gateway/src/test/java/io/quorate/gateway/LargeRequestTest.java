@@ -64,11 +64,10 @@ class LargeRequestTest {
             ServerServiceDefinition.builder("Store")
                 .addMethod(
                     put,
-                    ServerCalls.asyncUnaryCall(
-                        (request, response) -> {
-                          response.onNext(Empty.getDefaultInstance());
-                          response.onCompleted();
-                        }))
+                    ServerCalls.asyncUnaryCall((request, response) -> {
+                      response.onNext(Empty.getDefaultInstance());
+                      response.onCompleted();
+                    }))
                 .build())
         .build()
         .start();

@@ -223,14 +223,13 @@ class LiveChangeTest {
               var unusedCall =
                   client
                       .sendAsync(request(gateway, "tea"), BodyHandlers.ofString())
-                      .whenComplete(
-                          (response, problem) -> {
-                            if (problem != null || response.statusCode() != 200) {
-                              failures.add(call);
-                            }
-                            inFlightPermits.release();
-                            completed.incrementAndGet();
-                          });
+                      .whenComplete((response, problem) -> {
+                        if (problem != null || response.statusCode() != 200) {
+                          failures.add(call);
+                        }
+                        inFlightPermits.release();
+                        completed.incrementAndGet();
+                      });
             },
             0,
             500,
@@ -273,15 +272,14 @@ class LiveChangeTest {
       startLoad(gateway);
       BlockingQueue<Integer> held = new LinkedBlockingQueue<>();
       await()
-          .until(
-              () -> {
-                var unused =
-                    client
-                        .sendAsync(request(gateway, "held"), BodyHandlers.ofString())
-                        .thenAccept(response -> held.add(response.statusCode()));
-                awaitCalls(CALLS_BETWEEN);
-                return killed.requested.contains("items/held");
-              });
+          .until(() -> {
+            var unused =
+                client
+                    .sendAsync(request(gateway, "held"), BodyHandlers.ofString())
+                    .thenAccept(response -> held.add(response.statusCode()));
+            awaitCalls(CALLS_BETWEEN);
+            return killed.requested.contains("items/held");
+          });
       killed.kill();
       assertThat(held.take()).isNotEqualTo(200);
       int last = requested.get();

@@ -146,14 +146,13 @@ final class ScriptedShop implements AutoCloseable {
   HttpResponse<String> served(HttpRequest.Builder request) {
     CompletableFuture<HttpResponse<String>> response = send(request);
     await()
-        .until(
-            () -> {
-              Call call = calls.poll();
-              if (call != null) {
-                call.respond();
-              }
-              return response.isDone();
-            });
+        .until(() -> {
+          Call call = calls.poll();
+          if (call != null) {
+            call.respond();
+          }
+          return response.isDone();
+        });
     return response.join();
   }
 

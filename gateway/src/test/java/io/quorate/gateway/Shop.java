@@ -68,9 +68,8 @@ final class Shop implements AutoCloseable {
 
   static void awaitDescriptors(Gateway gateway) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(gateway.routes()).noneMatch(line -> line.contains(" not known yet: ")));
+        .untilAsserted(() ->
+            assertThat(gateway.routes()).noneMatch(line -> line.contains(" not known yet: ")));
   }
 
   /** The flow-control window is fixed: by default, gRPC grows it with the measured bandwidth. */

@@ -123,20 +123,19 @@ final class ShopService extends ShopGrpc.ShopImplBase {
         Item.newBuilder().setName("items/tea").setNote("x".repeat(request.getBytes())).build();
     stream.setOnCancelHandler(cancelled::countDown);
     AtomicInteger sent = new AtomicInteger();
-    stream.setOnReadyHandler(
-        () -> {
-          while (stream.isReady() && sent.get() <= request.getCount()) {
-            if (request.getFailAfter() > 0 && sent.get() == request.getFailAfter() - 1) {
-              sent.set(Integer.MAX_VALUE);
-              stream.onError(io.grpc.Status.ABORTED.withDescription("broken").asException());
-            } else if (sent.getAndIncrement() == request.getCount()) {
-              stream.onCompleted();
-            } else {
-              watched.incrementAndGet();
-              stream.onNext(item);
-            }
-          }
-        });
+    stream.setOnReadyHandler(() -> {
+      while (stream.isReady() && sent.get() <= request.getCount()) {
+        if (request.getFailAfter() > 0 && sent.get() == request.getFailAfter() - 1) {
+          sent.set(Integer.MAX_VALUE);
+          stream.onError(io.grpc.Status.ABORTED.withDescription("broken").asException());
+        } else if (sent.getAndIncrement() == request.getCount()) {
+          stream.onCompleted();
+        } else {
+          watched.incrementAndGet();
+          stream.onNext(item);
+        }
+      }
+    });
   }
 
   @Override

@@ -236,9 +236,8 @@ class TransactionsTest {
   private Verdict createItem(BranchRef ref, String item) {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("x-api-key", Metadata.ASCII_STRING_MARSHALLER), key);
-    FORGED.forEach(
-        (name, value) ->
-            headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+    FORGED.forEach((name, value) ->
+        headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
     var stub =
         ShopGrpc.newBlockingStub(channel)
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));

@@ -138,10 +138,9 @@ public final class RaftNode {
    */
   public void onLeaderReady(LongConsumer listener) {
     requireNonNull(listener, "listener");
-    runner.run(
-        replica ->
-            replica.onLeaderReady(
-                term -> runner.execute(() -> notifyListener(listener::accept, term))));
+    runner.run(replica ->
+        replica.onLeaderReady(
+            term -> runner.execute(() -> notifyListener(listener::accept, term))));
   }
 
   private <T> void notifyListener(Consumer<T> listener, T change) {
@@ -212,9 +211,8 @@ public final class RaftNode {
     CompletableFuture<byte[]> local =
         runner.propose(new Proposal(command, new CompletableFuture<>()));
     return (telemetry == null ? local : telemetry.forwarded(local))
-        .handle(
-            (result, why) ->
-                why == null ? Answers.applied(result) : Answers.failed(Forwarded.cause(why)));
+        .handle((result, why) ->
+            why == null ? Answers.applied(result) : Answers.failed(Forwarded.cause(why)));
   }
 
   /**
@@ -344,14 +342,13 @@ public final class RaftNode {
    */
   public CompletableFuture<Diagnostics> diagnostics() {
     CompletableFuture<Diagnostics> result = new CompletableFuture<>();
-    runner.run(
-        replica ->
-            result.complete(
-                new Diagnostics(
-                    replica.status(),
-                    replica.stopped(),
-                    Duration.ofNanos(replica.diskWaitNanos()),
-                    runner.silences())));
+    runner.run(replica ->
+        result.complete(
+            new Diagnostics(
+                replica.status(),
+                replica.stopped(),
+                Duration.ofNanos(replica.diskWaitNanos()),
+                runner.silences())));
     return result;
   }
 

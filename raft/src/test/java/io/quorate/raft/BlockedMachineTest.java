@@ -31,10 +31,9 @@ class BlockedMachineTest {
       RaftNode blocked = group.leader();
       blocked.execute(gate::acquireUninterruptibly);
       await()
-          .until(
-              () ->
-                  group.leader().self() != blocked.self()
-                      && get(blocked.health()).stall().isPositive());
+          .until(() ->
+              group.leader().self() != blocked.self()
+                  && get(blocked.health()).stall().isPositive());
       assertThat(group.put("milk")).isEqualTo(2);
       gate.release();
       await()

@@ -139,15 +139,13 @@ final class Group implements AutoCloseable {
             server -> serverOptions.apply(server.transferTimeout(Duration.ZERO)));
     RaftNode first = group.node(1);
     await("node 1 leads")
-        .until(
-            () -> {
-              Role role = first.role().role();
-              if (role == Role.FOLLOWER || role == Role.PRE_CANDIDATE) {
-                first
-                    .campaign(); // Nodes that have just started may have missed an earlier request.
-              }
-              return role == Role.LEADER;
-            });
+        .until(() -> {
+          Role role = first.role().role();
+          if (role == Role.FOLLOWER || role == Role.PRE_CANDIDATE) {
+            first.campaign(); // Nodes that have just started may have missed an earlier request.
+          }
+          return role == Role.LEADER;
+        });
     return group;
   }
 

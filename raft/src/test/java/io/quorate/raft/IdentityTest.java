@@ -93,11 +93,10 @@ final class IdentityTest {
       group.put("b");
       assertThat(group.settled(2).get(lost)).containsExactly("a", "b");
       await("a voter again")
-          .until(
-              () -> {
-                var status = Group.get(group.node(lost).status());
-                return !status.inDoubt() && status.membership().equals(Membership.of(1, 2, 3));
-              });
+          .until(() -> {
+            var status = Group.get(group.node(lost).status());
+            return !status.inDoubt() && status.membership().equals(Membership.of(1, 2, 3));
+          });
       group.stop(third);
       group.put("c");
       assertThat(group.words(lost).words()).startsWith("a", "b");
@@ -143,12 +142,10 @@ final class IdentityTest {
       group.node(1).snapshot();
       Path snapshots = root.resolve("node-1/snapshots-0");
       await("a snapshot")
-          .until(
-              () -> {
-                String[] files = snapshots.toFile().list();
-                return files != null
-                    && Stream.of(files).anyMatch(name -> name.endsWith(".snapshot"));
-              });
+          .until(() -> {
+            String[] files = snapshots.toFile().list();
+            return files != null && Stream.of(files).anyMatch(name -> name.endsWith(".snapshot"));
+          });
       for (long node = 1; node <= 3; node++) {
         group.stop(node);
       }
@@ -206,10 +203,9 @@ final class IdentityTest {
     try (RaftServer server =
         RaftServer.open(ServerConfig.of(1, root), Group.STORAGE, new LocalNetwork().transport(1))) {
       RaftNode node = server.join(config, Membership.of(1), machine);
-      node.onRoleChange(
-          change -> {
-            throw new IllegalStateException("a listener that fails");
-          });
+      node.onRoleChange(change -> {
+        throw new IllegalStateException("a listener that fails");
+      });
       node.onRoleChange(seen::add);
       node.campaign();
       Group.get(node.read(() -> 0));

@@ -171,14 +171,13 @@ final class MemoryNode {
     for (long proposed = 1; machine.count.get() - before < COMMANDS; proposed++) {
       var unused =
           node.propose(new byte[COMMAND_BYTES])
-              .whenComplete(
-                  (done, failed) -> {
-                    if (failed == null) {
-                      applied.release();
-                    } else {
-                      full.set(true);
-                    }
-                  });
+              .whenComplete((done, failed) -> {
+                if (failed == null) {
+                  applied.release();
+                } else {
+                  full.set(true);
+                }
+              });
       if (full.getAndSet(false)) {
         refused++;
         applied.drainPermits();

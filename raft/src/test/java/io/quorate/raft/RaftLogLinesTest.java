@@ -68,18 +68,16 @@ class RaftLogLinesTest {
         await().until(() -> group.node(1).role().leader() == 2);
         System.out.println("now term=" + group.node(1).role().term());
         await()
-            .until(
-                () ->
-                    Recorder.EVENTS.stream()
-                        .anyMatch(event -> event.getMessage().contains("no-address")));
+            .until(() ->
+                Recorder.EVENTS.stream()
+                    .anyMatch(event -> event.getMessage().contains("no-address")));
         group.stop(3);
         group.start(3, Membership.of(1, 2, 3, 4));
       }
       Recorder.EVENTS.stream()
           .filter(event -> event.getLevel().toInt() >= Level.INFO.toInt())
-          .map(
-              event ->
-                  MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
+          .map(event ->
+              MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
           .forEach(System.out::println);
     }
   }

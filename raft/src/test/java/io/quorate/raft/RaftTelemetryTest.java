@@ -175,11 +175,10 @@ class RaftTelemetryTest {
       AtomicReference<Throwable> seen = new AtomicReference<>();
       CompletableFuture<byte[]> refused = group.leader().propose(new byte[(4 << 20) + 1]);
       Group.get(
-          refused.handle(
-              (result, why) -> {
-                seen.set(why);
-                return true;
-              }));
+          refused.handle((result, why) -> {
+            seen.set(why);
+            return true;
+          }));
       assertThat(seen.get()).isInstanceOf(RaftException.Refused.class);
     }
   }
@@ -196,13 +195,12 @@ class RaftTelemetryTest {
       Status status = Group.get(leader.status());
       assertThat(status.handedIndex()).isEqualTo(status.commitIndex());
       await("leader gauges that show two caught-up followers")
-          .until(
-              () -> {
-                var lags = exported.values("quorate.raft.follower.lag");
-                return lags.size() == 2
-                    && lags.values().stream().allMatch(lag -> lag.longValue() == 0)
-                    && at("quorate.raft.log.applied", leader) == status.commitIndex();
-              });
+          .until(() -> {
+            var lags = exported.values("quorate.raft.follower.lag");
+            return lags.size() == 2
+                && lags.values().stream().allMatch(lag -> lag.longValue() == 0)
+                && at("quorate.raft.log.applied", leader) == status.commitIndex();
+          });
       assertThat(at("quorate.raft.leading", leader)).isEqualTo(1);
       assertThat(at("quorate.raft.leading", group.follower())).isZero();
       assertThat(at("quorate.raft.term", leader)).isEqualTo(status.hardState().term());
@@ -258,13 +256,12 @@ class RaftTelemetryTest {
       group.settled(500);
       // The new node has all words before the sender knows that its snapshot has arrived.
       await()
-          .untilAsserted(
-              () -> {
-                assertThat(operations())
-                    .containsExactlyInAnyOrder("take", "send", "receive", "restore");
-                assertThat(exported.values("quorate.raft.snapshot.io").values())
-                    .allMatch(bytes -> bytes.longValue() > 0);
-              });
+          .untilAsserted(() -> {
+            assertThat(operations())
+                .containsExactlyInAnyOrder("take", "send", "receive", "restore");
+            assertThat(exported.values("quorate.raft.snapshot.io").values())
+                .allMatch(bytes -> bytes.longValue() > 0);
+          });
     }
   }
 }

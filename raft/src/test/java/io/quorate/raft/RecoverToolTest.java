@@ -166,11 +166,10 @@ class RecoverToolTest {
       Files.move(directory.resolve("node-2"), directory.resolve("discarded"));
       group.start(2, Membership.NONE);
       await()
-          .until(
-              () -> {
-                first.campaign();
-                return Group.get(first.status()).role() != Role.PRE_CANDIDATE;
-              });
+          .until(() -> {
+            first.campaign();
+            return Group.get(first.status()).role() != Role.PRE_CANDIDATE;
+          });
       group.put("b");
       assertThat(group.settled(2).get(2L)).containsExactly("a", "b");
     }

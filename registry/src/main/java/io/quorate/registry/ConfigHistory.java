@@ -104,25 +104,23 @@ final class ConfigHistory {
   /** Reads all versions, one at a time: together they may exceed the size of a gRPC message. */
   CompletableFuture<List<Version>> readAll() {
     return numbers()
-        .thenCompose(
-            numbers -> {
-              List<Version> all = new ArrayList<>();
-              CompletableFuture<Void> done = completedFuture(null);
-              for (long number : numbers) {
-                done =
-                    done.thenCompose(previous -> read(number))
-                        .thenAccept(found -> found.ifPresent(all::add));
-              }
-              return done.thenApply(last -> List.copyOf(all));
-            });
+        .thenCompose(numbers -> {
+          List<Version> all = new ArrayList<>();
+          CompletableFuture<Void> done = completedFuture(null);
+          for (long number : numbers) {
+            done =
+                done.thenCompose(previous -> read(number))
+                    .thenAccept(found -> found.ifPresent(all::add));
+          }
+          return done.thenApply(last -> List.copyOf(all));
+        });
   }
 
   /** Reads one version; empty if it does not exist or is corrupt. */
   CompletableFuture<Optional<Version>> read(long number) {
     return get(key(versions, number))
-        .thenCompose(
-            value ->
-                value.isEmpty() ? completedFuture(Optional.empty()) : resolve(number, value.get()));
+        .thenCompose(value ->
+            value.isEmpty() ? completedFuture(Optional.empty()) : resolve(number, value.get()));
   }
 
   private CompletableFuture<Optional<Version>> resolve(long number, ByteString value) {
@@ -136,10 +134,9 @@ final class ConfigHistory {
         id == null || count == null
             ? completedFuture(value)
             : readParts(partsOf(number, id), 0, count);
-    return document.thenApply(
-        json ->
-            decode(VERSION, number, json)
-                .map(stored -> new Version(number, stored.at(), stored.entries())));
+    return document.thenApply(json ->
+        decode(VERSION, number, json)
+            .map(stored -> new Version(number, stored.at(), stored.entries())));
   }
 
   /** Concatenates the parts. A missing part truncates the document, so that decoding it fails. */
@@ -148,11 +145,10 @@ final class ConfigHistory {
       return completedFuture(ByteString.EMPTY);
     }
     return get(key(prefix, index))
-        .thenCompose(
-            part ->
-                part.isEmpty()
-                    ? completedFuture(ByteString.EMPTY)
-                    : readParts(prefix, index + 1, count).thenApply(part.get()::concat));
+        .thenCompose(part ->
+            part.isEmpty()
+                ? completedFuture(ByteString.EMPTY)
+                : readParts(prefix, index + 1, count).thenApply(part.get()::concat));
   }
 
   private <T> Optional<T> decode(Codec<T> codec, long number, ByteString json) {
@@ -219,12 +215,11 @@ final class ConfigHistory {
       return completedFuture(false);
     }
     return get(key(versions, number))
-        .thenApply(
-            value ->
-                value
-                    .flatMap(json -> decode(REFERENCE, number, json))
-                    .filter(reference -> reference.parts() != null)
-                    .isPresent());
+        .thenApply(value ->
+            value
+                .flatMap(json -> decode(REFERENCE, number, json))
+                .filter(reference -> reference.parts() != null)
+                .isPresent());
   }
 
   private List<RequestOp> commit(long number, RequestOp put, ByteString own, boolean cleansParts) {

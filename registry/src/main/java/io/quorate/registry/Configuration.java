@@ -171,22 +171,18 @@ public final class Configuration {
         () ->
             history
                 .read(number)
-                .thenCompose(
-                    found ->
-                        found.isPresent()
-                            ? write(current -> found.get().entries())
-                            : missing(number)));
+                .thenCompose(found ->
+                    found.isPresent() ? write(current -> found.get().entries()) : missing(number)));
   }
 
   private CompletableFuture<Long> missing(long number) {
     return history
         .numbers()
-        .thenApply(
-            all -> {
-              throw new NoSuchElementException(
-                  "version: %d (expected: one of %s)"
-                      .formatted(number, all.stream().filter(each -> each != number).toList()));
-            });
+        .thenApply(all -> {
+          throw new NoSuchElementException(
+              "version: %d (expected: one of %s)"
+                  .formatted(number, all.stream().filter(each -> each != number).toList()));
+        });
   }
 
   private CompletableFuture<State> read() {
@@ -212,11 +208,10 @@ public final class Configuration {
 
   private CompletableFuture<Long> write(UnaryOperator<Map<String, String>> change) {
     return read()
-        .thenCompose(
-            state ->
-                order
-                    .apply(() -> Map.copyOf(change.apply(new TreeMap<>(state.entries))))
-                    .thenCompose(desired -> write(state, desired, change)));
+        .thenCompose(state ->
+            order
+                .apply(() -> Map.copyOf(change.apply(new TreeMap<>(state.entries))))
+                .thenCompose(desired -> write(state, desired, change)));
   }
 
   private CompletableFuture<Long> write(
@@ -225,24 +220,22 @@ public final class Configuration {
     // Built first, so that a change that is too large is rejected before anything is written.
     TxnRequest update = transaction(state, desired);
     return isRecorded(state)
-        .thenCompose(
-            isRecorded -> {
-              long present = isRecorded ? state.latest : state.latest + 1;
-              // Using up the next number keeps a change that is still in transit from committing.
-              boolean isInDoubt = order.configurationsInDoubt().contains(prefix);
-              long next = desired.equals(state.entries) && !isInDoubt ? present : present + 1;
-              CompletableFuture<Boolean> recorded =
-                  isRecorded
-                      ? completedFuture(true)
-                      : commit(transaction(state, state.entries), present, state.entries);
-              return recorded
-                  .thenCompose(
-                      isDone ->
-                          isDone && next > present
-                              ? commit(update, next, desired)
-                              : completedFuture(isDone))
-                  .thenCompose(isDone -> isDone ? completedFuture(next) : write(change));
-            });
+        .thenCompose(isRecorded -> {
+          long present = isRecorded ? state.latest : state.latest + 1;
+          // Using up the next number keeps a change that is still in transit from committing.
+          boolean isInDoubt = order.configurationsInDoubt().contains(prefix);
+          long next = desired.equals(state.entries) && !isInDoubt ? present : present + 1;
+          CompletableFuture<Boolean> recorded =
+              isRecorded
+                  ? completedFuture(true)
+                  : commit(transaction(state, state.entries), present, state.entries);
+          return recorded
+              .thenCompose(isDone ->
+                  isDone && next > present
+                      ? commit(update, next, desired)
+                      : completedFuture(isDone))
+              .thenCompose(isDone -> isDone ? completedFuture(next) : write(change));
+        });
   }
 
   /** Returns false if another program has changed entries since the latest version. */
@@ -265,23 +258,21 @@ public final class Configuration {
         .prepare(
             new Version(number, clock.instant(), entries),
             RequestLimit.BYTES_MAX - update.getSerializedSize())
-        .thenCompose(
-            version ->
-                client.call(
-                    KVGrpc.getTxnMethod(),
-                    update.toBuilder()
-                        .addCompare(history.isUnused(number))
-                        .addAllSuccess(version)
-                        .build()))
+        .thenCompose(version ->
+            client.call(
+                KVGrpc.getTxnMethod(),
+                update.toBuilder()
+                    .addCompare(history.isUnused(number))
+                    .addAllSuccess(version)
+                    .build()))
         .thenApply(TxnResponse::getSucceeded)
-        .whenComplete(
-            (isCommitted, failed) -> {
-              if (failed != null && EtcdError.mayTakeEffectLater(failed)) {
-                order.configurationsInDoubt().add(prefix);
-              } else if (failed == null && isCommitted) {
-                order.configurationsInDoubt().remove(prefix);
-              }
-            });
+        .whenComplete((isCommitted, failed) -> {
+          if (failed != null && EtcdError.mayTakeEffectLater(failed)) {
+            order.configurationsInDoubt().add(prefix);
+          } else if (failed == null && isCommitted) {
+            order.configurationsInDoubt().remove(prefix);
+          }
+        });
   }
 
   /**
@@ -316,12 +307,11 @@ public final class Configuration {
   private List<RequestOp> differences(State before, Map<String, String> after) {
     List<RequestOp> operations = new ArrayList<>();
     new TreeMap<>(after)
-        .forEach(
-            (entry, value) -> {
-              if (!value.equals(before.entries.get(entry))) {
-                operations.add(ConfigHistory.put(key(entry), ByteString.copyFromUtf8(value)));
-              }
-            });
+        .forEach((entry, value) -> {
+          if (!value.equals(before.entries.get(entry))) {
+            operations.add(ConfigHistory.put(key(entry), ByteString.copyFromUtf8(value)));
+          }
+        });
     for (KeyValue entry : before.stored.keys()) {
       if (!after.containsKey(before.stored.name(entry))) {
         operations.add(ConfigHistory.delete(entry.getKey(), ByteString.EMPTY));

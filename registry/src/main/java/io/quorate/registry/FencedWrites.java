@@ -82,19 +82,17 @@ final class FencedWrites {
         .setRequestRange(RangeRequest.newBuilder().setKey(lock).setKeysOnly(true));
     return client
         .write(lock, KVGrpc.getTxnMethod(), request.build())
-        .whenComplete(
-            (response, failed) -> {
-              if (failed != null && EtcdError.mayTakeEffectLater(failed)) {
-                revisionInDoubt = Math.max(revisionInDoubt, expected);
-              } else if (failed == null && response.getSucceeded() && rewritesLock) {
-                revision = response.getHeader().getRevision();
-              }
-            })
-        .thenCompose(
-            response ->
-                response.getSucceeded()
-                    ? completedFuture(response.getHeader().getRevision())
-                    : onConflict(response, operation));
+        .whenComplete((response, failed) -> {
+          if (failed != null && EtcdError.mayTakeEffectLater(failed)) {
+            revisionInDoubt = Math.max(revisionInDoubt, expected);
+          } else if (failed == null && response.getSucceeded() && rewritesLock) {
+            revision = response.getHeader().getRevision();
+          }
+        })
+        .thenCompose(response ->
+            response.getSucceeded()
+                ? completedFuture(response.getHeader().getRevision())
+                : onConflict(response, operation));
   }
 
   /** Handles a failed condition: the lock is gone, or another write has rewritten its key. */

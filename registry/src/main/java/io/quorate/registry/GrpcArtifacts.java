@@ -63,14 +63,12 @@ enum GrpcArtifacts {
 
   private Optional<String> mismatch() {
     return CORE.version()
-        .flatMap(
-            core ->
-                version()
-                    .filter(own -> minor(own) != minor(core) && minor(own) < COMPATIBLE_MINOR_MIN)
-                    .map(
-                        own ->
-                            "gRPC: %s of %s (expected: %s, like grpc-core); %s"
-                                .formatted(own, artifact, core, REMEDY)));
+        .flatMap(core ->
+            version()
+                .filter(own -> minor(own) != minor(core) && minor(own) < COMPATIBLE_MINOR_MIN)
+                .map(own ->
+                    "gRPC: %s of %s (expected: %s, like grpc-core); %s"
+                        .formatted(own, artifact, core, REMEDY)));
   }
 
   private Optional<String> version() {

@@ -96,13 +96,12 @@ final class HealthCheck {
     running++;
     long number = ++started;
     timer = loop.after(timeout, this::timedOut);
-    executor.execute(
-        () -> {
-          task.run();
-          // The interrupt of a timeout must not reach the loop's tasks, which may run here next.
-          Thread.interrupted();
-          loop.execute(() -> returned(task, number));
-        });
+    executor.execute(() -> {
+      task.run();
+      // The interrupt of a timeout must not reach the loop's tasks, which may run here next.
+      Thread.interrupted();
+      loop.execute(() -> returned(task, number));
+    });
   }
 
   private void returned(Future<Boolean> task, long number) {

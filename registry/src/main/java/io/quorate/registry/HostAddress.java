@@ -24,11 +24,10 @@ final class HostAddress {
         .filter(each -> !each.isLinkLocalAddress())
         .map(HostAddress::withoutZone)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "this machine has no address that others can reach; give it a"
-                        + " non-loopback address, or pass a host to Instance.of()"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "this machine has no address that others can reach; give it a"
+                    + " non-loopback address, or pass a host to Instance.of()"));
   }
 
   /** An IPv6 zone such as {@code %eth0} has a meaning only on this machine. */

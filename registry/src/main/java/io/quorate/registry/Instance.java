@@ -68,13 +68,12 @@ public record Instance(
     if (requireNonNull(host, "host").isBlank()) {
       throw new IllegalArgumentException("host: blank (expected: a name or an address)");
     }
-    ports.forEach(
-        (protocol, port) -> {
-          if (port < 1 || port > PORT_MAX) {
-            throw new IllegalArgumentException(
-                "port: %s %d (expected: 1..%d)".formatted(protocol, port, PORT_MAX));
-          }
-        });
+    ports.forEach((protocol, port) -> {
+      if (port < 1 || port > PORT_MAX) {
+        throw new IllegalArgumentException(
+            "port: %s %d (expected: 1..%d)".formatted(protocol, port, PORT_MAX));
+      }
+    });
     Require.within("weight", weight, 0, WEIGHT_MAX);
     requireNonNull(zone, "zone");
     requireNonNull(status, "status");

@@ -36,19 +36,18 @@ final class Listeners<T> {
   AutoCloseable add(
       Executor loop, Consumer<? super T> listener, Supplier<? extends @Nullable T> initial) {
     Delivery delivery = new Delivery(listener);
-    loop.execute(
-        () -> {
-          all.add(delivery);
-          // Checked after adding, because another thread may close the handle at any time.
-          if (delivery.isClosed) {
-            all.remove(delivery);
-            return;
-          }
-          T first = initial.get();
-          if (first != null) {
-            delivery.offer(first);
-          }
-        });
+    loop.execute(() -> {
+      all.add(delivery);
+      // Checked after adding, because another thread may close the handle at any time.
+      if (delivery.isClosed) {
+        all.remove(delivery);
+        return;
+      }
+      T first = initial.get();
+      if (first != null) {
+        delivery.offer(first);
+      }
+    });
     return delivery;
   }
 

@@ -38,13 +38,12 @@ final class LossGuard {
 
   /** Replaces the registered instances, keyed by id. Takes ownership of the map. */
   void update(SortedMap<String, Instance> now, long nanos) {
-    present.forEach(
-        (id, before) -> {
-          if (!now.containsKey(id) && before.status() != Instance.Status.DRAINING) {
-            lost.remove(id); // Reinsert it, to keep the map in order of loss.
-            lost.put(id, new Lost(before.metadata(ServiceSnapshot.HELD, "true"), nanos));
-          }
-        });
+    present.forEach((id, before) -> {
+      if (!now.containsKey(id) && before.status() != Instance.Status.DRAINING) {
+        lost.remove(id); // Reinsert it, to keep the map in order of loss.
+        lost.put(id, new Lost(before.metadata(ServiceSnapshot.HELD, "true"), nanos));
+      }
+    });
     now.keySet().forEach(lost::remove);
     present = now;
     expire(nanos);

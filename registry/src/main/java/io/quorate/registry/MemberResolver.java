@@ -85,11 +85,10 @@ final class MemberResolver extends NameResolver {
   public void refresh() {
     if (!isResolving) {
       isResolving = true;
-      Thread.startVirtualThread(
-          () -> {
-            StatusOr<List<EquivalentAddressGroup>> addresses = lookUp();
-            context.execute(() -> report(addresses));
-          });
+      Thread.startVirtualThread(() -> {
+        StatusOr<List<EquivalentAddressGroup>> addresses = lookUp();
+        context.execute(() -> report(addresses));
+      });
     }
   }
 

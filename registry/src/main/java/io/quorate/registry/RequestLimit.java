@@ -28,11 +28,10 @@ final class RequestLimit {
     return Stream.of("request is too large", "message larger than max", "exceeds maximum size")
         .filter(message::contains)
         .findFirst()
-        .map(
-            found ->
-                new IllegalArgumentException(
-                    "%s: %d bytes (expected: less than etcd's --max-request-bytes)"
-                        .formatted(field, bytes),
-                    failed));
+        .map(found ->
+            new IllegalArgumentException(
+                "%s: %d bytes (expected: less than etcd's --max-request-bytes)"
+                    .formatted(field, bytes),
+                failed));
   }
 }

@@ -236,15 +236,13 @@ final class SharedView {
     Map<String, Instance> known = new TreeMap<>();
     saved
         .instances()
-        .forEach(
-            (id, each) -> {
-              try {
-                known.put(id, each.instance(service, id));
-              } catch (RuntimeException unreadable) {
-                log.error(
-                    "registry.instance.unreadable key={} why={}", id, unreadable.getMessage());
-              }
-            });
+        .forEach((id, each) -> {
+          try {
+            known.put(id, each.instance(service, id));
+          } catch (RuntimeException unreadable) {
+            log.error("registry.instance.unreadable key={} why={}", id, unreadable.getMessage());
+          }
+        });
     isKnown = true;
     setSnapshot(
         new ServiceSnapshot(

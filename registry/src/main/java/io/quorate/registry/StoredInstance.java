@@ -76,12 +76,11 @@ record StoredInstance(
   private static <T> Map<String, T> withoutNulls(@Nullable Map<String, @Nullable T> stored) {
     Map<String, T> present = new TreeMap<>();
     if (stored != null) {
-      stored.forEach(
-          (name, value) -> {
-            if (value != null) {
-              present.put(name, value);
-            }
-          });
+      stored.forEach((name, value) -> {
+        if (value != null) {
+          present.put(name, value);
+        }
+      });
     }
     return present;
   }

@@ -120,9 +120,8 @@ final class YamlEntries {
     }
     if (node instanceof MappingNode mapping && !fields(mapping, depth).isEmpty()) {
       fields(mapping, depth)
-          .forEach(
-              (key, value) ->
-                  flatten(name + (key.startsWith("[") ? "" : ".") + key, value, depth + 1));
+          .forEach((key, value) ->
+              flatten(name + (key.startsWith("[") ? "" : ".") + key, value, depth + 1));
     } else if (node instanceof SequenceNode sequence && !sequence.getValue().isEmpty()) {
       for (int i = 0; i < sequence.getValue().size(); i++) {
         flatten(name + "[" + i + "]", sequence.getValue().get(i), depth + 1);

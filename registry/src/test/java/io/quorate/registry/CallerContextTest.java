@@ -64,12 +64,11 @@ class CallerContextTest {
 
   @Test
   void the_caller_keeps_its_context() {
-    world.inRequest(
-        () -> {
-          Context request = Context.current();
-          registry.view("orders").close();
-          assertThat(Context.current()).isSameAs(request);
-        });
+    world.inRequest(() -> {
+      Context request = Context.current();
+      registry.view("orders").close();
+      assertThat(Context.current()).isSameAs(request);
+    });
   }
 
   @Test
@@ -77,11 +76,10 @@ class CallerContextTest {
     EventLoop loop = new EventLoop(world.time.timers(), world.time.ticker(), 1);
     List<String> order = new ArrayList<>();
     new Results(loop, Runnable::run)
-        .callOnLoop(
-            () -> {
-              loop.execute(() -> order.add("other task"));
-              return CompletableFuture.completedFuture(order.add("call"));
-            })
+        .callOnLoop(() -> {
+          loop.execute(() -> order.add("other task"));
+          return CompletableFuture.completedFuture(order.add("call"));
+        })
         .join();
     assertThat(order).containsExactly("call", "other task");
   }

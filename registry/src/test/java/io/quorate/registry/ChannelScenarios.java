@@ -352,11 +352,10 @@ abstract class ChannelScenarios {
     try (SimulatedBalancing balancing = new SimulatedBalancing(new SimWorld(1))) {
       KVGrpc.KVBlockingStub client = client(balancing.serviceConfig());
       await()
-          .until(
-              () -> {
-                assertThat(callError(client)).startsWith("UNAVAILABLE");
-                return called.size() == 5;
-              });
+          .until(() -> {
+            assertThat(callError(client)).startsWith("UNAVAILABLE");
+            return called.size() == 5;
+          });
       for (int round = 0; round < 5; round++) {
         called.clear();
         for (int i = 0; i < 200; i++) {

@@ -102,12 +102,11 @@ abstract class ConfigScenarios {
     world.await(() -> assertThat(payments.current().value()).contains("off"));
 
     world.wipe();
-    world.await(
-        () ->
-            assertThat(payments.current().rejected())
-                .contains(
-                    "all entries have vanished from etcd, which may have lost its data; load them"
-                        + " again"));
+    world.await(() ->
+        assertThat(payments.current().rejected())
+            .contains(
+                "all entries have vanished from etcd, which may have lost its data; load them"
+                    + " again"));
     assertThat(payments.current().value()).contains("off");
     ConfigView<Map<String, String>> later = registry.config("limits", Map::copyOf);
     world.await(() -> assertThat(later.current().value()).contains(Map.of()));
@@ -196,12 +195,11 @@ abstract class ConfigScenarios {
     set(1, 2);
     world.put("quorate/v1/config/limits/high", "9");
     configuration
-        .change(
-            now -> {
-              Map<String, String> next = new TreeMap<>(now);
-              next.put("low", "3");
-              return next;
-            })
+        .change(now -> {
+          Map<String, String> next = new TreeMap<>(now);
+          next.put("low", "3");
+          return next;
+        })
         .join();
     awaitValue(3, 9);
   }
@@ -211,14 +209,13 @@ abstract class ConfigScenarios {
     set(1, 9);
     List<Map<String, String>> found = new CopyOnWriteArrayList<>();
     configuration
-        .change(
-            now -> {
-              found.add(Map.copyOf(now));
-              if (found.size() == 1) {
-                world.delete("quorate/v1/config/limits/high");
-              }
-              return Map.of("low", "3", "high", "9");
-            })
+        .change(now -> {
+          found.add(Map.copyOf(now));
+          if (found.size() == 1) {
+            world.delete("quorate/v1/config/limits/high");
+          }
+          return Map.of("low", "3", "high", "9");
+        })
         .join();
     assertThat(found).containsExactly(Map.of("low", "1", "high", "9"), Map.of("low", "1"));
     assertThat(configuration.entries().join()).isEqualTo(Map.of("low", "3", "high", "9"));
@@ -341,10 +338,9 @@ abstract class ConfigScenarios {
   void one_entry_can_be_json() {
     var codec = ConfigReader.entry("json", Codec.json(Limits.class));
     var json = registry.config("limits", codec);
-    world.await(
-        () ->
-            assertThat(json.current().rejected())
-                .contains("json: missing; add this entry to the configuration"));
+    world.await(() ->
+        assertThat(json.current().rejected())
+            .contains("json: missing; add this entry to the configuration"));
     configuration.change(now -> Map.of("json", "{\"low\":1,\"high\":5}")).join();
     world.await(() -> assertThat(json.current().value()).contains(new Limits(1, 5)));
   }

@@ -58,13 +58,12 @@ final class Deployment implements AutoCloseable {
     if (kind == Kind.LOAD_BALANCER) {
       ServerSocket listener = new ServerSocket(front, 50, InetAddress.getLoopbackAddress());
       resources.add(listener);
-      inBackground(
-          () -> {
-            while (true) {
-              Socket client = listener.accept();
-              inBackground(() -> forward(client));
-            }
-          });
+      inBackground(() -> {
+        while (true) {
+          Socket client = listener.accept();
+          inBackground(() -> forward(client));
+        }
+      });
     } else if (kind == Kind.GRPC_PROXY) {
       String endpoints =
           ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
@@ -133,12 +132,11 @@ final class Deployment implements AutoCloseable {
     try (client;
         Socket server = new Socket(InetAddress.getLoopbackAddress(), ports.get(preferred))) {
       resources.add(client);
-      inBackground(
-          () -> {
-            try (server) {
-              return client.getInputStream().transferTo(server.getOutputStream());
-            }
-          });
+      inBackground(() -> {
+        try (server) {
+          return client.getInputStream().transferTo(server.getOutputStream());
+        }
+      });
       return server.getInputStream().transferTo(client.getOutputStream());
     }
   }

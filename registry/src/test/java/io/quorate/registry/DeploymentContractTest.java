@@ -53,16 +53,15 @@ class DeploymentContractTest {
       SERVICES.forEach(service -> first.register(Instance.of(service, service + round)));
       first.configuration("limits").change(entries -> Map.of("round", "" + round)).join();
       await()
-          .untilAsserted(
-              () -> {
-                for (ServiceView view : views) {
-                  assertThat(view.current().instances())
-                      .hasSize(round)
-                      .allMatch(each -> each.host().startsWith(each.service()));
-                  assertThat(view.current().freshness()).isInstanceOf(Freshness.Live.class);
-                }
-                assertThat(limits.current().value()).contains(Map.of("round", "" + round));
-              });
+          .untilAsserted(() -> {
+            for (ServiceView view : views) {
+              assertThat(view.current().instances())
+                  .hasSize(round)
+                  .allMatch(each -> each.host().startsWith(each.service()));
+              assertThat(view.current().freshness()).isInstanceOf(Freshness.Live.class);
+            }
+            assertThat(limits.current().value()).contains(Map.of("round", "" + round));
+          });
     }
 
     void assertStillHeld() throws InterruptedException {
@@ -139,10 +138,8 @@ class DeploymentContractTest {
           }
           await()
               .ignoreExceptions()
-              .until(
-                  () ->
-                      pair.first.configuration("probe").change(entries -> Map.of("a", "b")).join()
-                          > 0);
+              .until(() ->
+                  pair.first.configuration("probe").change(entries -> Map.of("a", "b")).join() > 0);
           pair.assertChangesArrive();
           pair.assertHandover();
         }
@@ -153,13 +150,10 @@ class DeploymentContractTest {
   static Stream<Object[]> faults() {
     return Stream.of(Deployment.Kind.values())
         .skip(1)
-        .flatMap(
-            kind ->
-                Stream.of("KILL", "STOP")
-                    .flatMap(
-                        signal ->
-                            Stream.of(true, false)
-                                .map(isLeader -> new Object[] {kind, isLeader, signal})));
+        .flatMap(kind ->
+            Stream.of("KILL", "STOP")
+                .flatMap(signal ->
+                    Stream.of(true, false).map(isLeader -> new Object[] {kind, isLeader, signal})));
   }
 
   @Tag("long")

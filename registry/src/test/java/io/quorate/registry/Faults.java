@@ -27,10 +27,9 @@ final class Faults implements ClientInterceptor {
 
   /** Serializes access to the mutable state below. */
   private final SynchronizationContext context =
-      new SynchronizationContext(
-          (thread, failure) -> {
-            throw new AssertionError(failure);
-          });
+      new SynchronizationContext((thread, failure) -> {
+        throw new AssertionError(failure);
+      });
 
   private final Set<Call<?, ?>> open = new LinkedHashSet<>();
   private boolean isDown;
@@ -71,11 +70,10 @@ final class Faults implements ClientInterceptor {
 
   /** Breaks the connection: open and new calls fail with {@code UNAVAILABLE}. */
   void kill() {
-    context.execute(
-        () -> {
-          isDown = true;
-          endAll(Status.UNAVAILABLE);
-        });
+    context.execute(() -> {
+      isDown = true;
+      endAll(Status.UNAVAILABLE);
+    });
   }
 
   /** Silently drops all traffic, as if the member hung. */
@@ -85,12 +83,11 @@ final class Faults implements ClientInterceptor {
 
   /** Reverts {@link #kill} and {@link #suspend}, and fails the calls that are still open. */
   void heal() {
-    context.execute(
-        () -> {
-          isDown = false;
-          isSilent = false;
-          endAll(Status.UNAVAILABLE);
-        });
+    context.execute(() -> {
+      isDown = false;
+      isSilent = false;
+      endAll(Status.UNAVAILABLE);
+    });
   }
 
   /** Closes all open calls with a status, as if the member had sent it. */
@@ -114,23 +111,21 @@ final class Faults implements ClientInterceptor {
 
   /** Delivers the oldest held response. */
   void deliver() {
-    context.execute(
-        () -> {
-          Call<?, ?> first = onHold.element().call;
-          while (!onHold.isEmpty() && onHold.element().call == first) {
-            onHold.remove().arrival.run();
-          }
-        });
+    context.execute(() -> {
+      Call<?, ?> first = onHold.element().call;
+      while (!onHold.isEmpty() && onHold.element().call == first) {
+        onHold.remove().arrival.run();
+      }
+    });
   }
 
   /** Delivers all held responses and stops holding new ones. */
   void deliverAll() {
-    context.execute(
-        () -> {
-          held = null;
-          onHold.forEach(each -> each.arrival.run());
-          onHold.clear();
-        });
+    context.execute(() -> {
+      held = null;
+      onHold.forEach(each -> each.arrival.run());
+      onHold.clear();
+    });
   }
 
   long count() {
@@ -205,25 +200,22 @@ final class Faults implements ClientInterceptor {
 
       @Override
       public void onHeaders(Metadata headers) {
-        arrive(
-            () -> {
-              if (canDeliver()) {
-                delegate().onHeaders(headers);
-              }
-            });
+        arrive(() -> {
+          if (canDeliver()) {
+            delegate().onHeaders(headers);
+          }
+        });
       }
 
       private void arrive(Runnable delivery) {
-        link.execute(
-            () ->
-                context.execute(
-                    () -> {
-                      if (method.equals(held)) {
-                        onHold.add(new Part(Call.this, delivery));
-                      } else {
-                        delivery.run();
-                      }
-                    }));
+        link.execute(() ->
+            context.execute(() -> {
+              if (method.equals(held)) {
+                onHold.add(new Part(Call.this, delivery));
+              } else {
+                delivery.run();
+              }
+            }));
       }
 
       @Override
@@ -251,12 +243,11 @@ final class Faults implements ClientInterceptor {
 
       @Override
       public void onClose(Status status, Metadata trailers) {
-        arrive(
-            () -> {
-              if (!isSilent) {
-                end(status);
-              }
-            });
+        arrive(() -> {
+          if (!isSilent) {
+            end(status);
+          }
+        });
       }
     }
 
@@ -278,14 +269,12 @@ final class Faults implements ClientInterceptor {
     }
 
     private void sendIfConnected(Runnable request) {
-      link.execute(
-          () ->
-              context.execute(
-                  () -> {
-                    if (isStarted && !isSilent && !isCancelled) {
-                      request.run();
-                    }
-                  }));
+      link.execute(() ->
+          context.execute(() -> {
+            if (isStarted && !isSilent && !isCancelled) {
+              request.run();
+            }
+          }));
     }
 
     @Override

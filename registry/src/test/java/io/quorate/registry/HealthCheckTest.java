@@ -153,10 +153,9 @@ class HealthCheckTest {
 
   @Test
   void a_timeout_must_be_positive() {
-    assertThatThrownBy(
-            () ->
-                new HealthCheck(
-                    loop, Runnable::run, "a/1", EVERY, Duration.ZERO, () -> true, reported::add))
+    assertThatThrownBy(() ->
+            new HealthCheck(
+                loop, Runnable::run, "a/1", EVERY, Duration.ZERO, () -> true, reported::add))
         .hasMessage("timeout: PT0S (expected: > 0)");
   }
 }

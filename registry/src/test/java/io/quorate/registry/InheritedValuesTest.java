@@ -26,11 +26,10 @@ class InheritedValuesTest {
                 RegistryConfig.defaults().timeout(Duration.ofMinutes(1)))) {
       registry
           .configuration("limits")
-          .change(
-              _ -> {
-                seen.add("change: " + TENANT.get());
-                return Map.of("pool", "1");
-              })
+          .change(_ -> {
+            seen.add("change: " + TENANT.get());
+            return Map.of("pool", "1");
+          })
           .join();
       registry.config("limits", _ -> seen.add("reader: " + TENANT.get())).first().join();
     } finally {

@@ -32,19 +32,16 @@ final class LateLoginTest {
 
   private void awaitRead(Registry registry) {
     AtomicReference<CompletableFuture<?>> read = new AtomicReference<>(registry.services());
-    world.await(
-        () ->
-            assertThat(
-                    read.updateAndGet(
-                        last -> last.isCompletedExceptionally() ? registry.services() : last))
-                .isCompleted());
+    world.await(() ->
+        assertThat(
+                read.updateAndGet(
+                    last -> last.isCompletedExceptionally() ? registry.services() : last))
+            .isCompleted());
   }
 
   private void awaitLive(List<ServiceView> views) {
-    world.await(
-        () ->
-            assertThat(views)
-                .allMatch(view -> view.current().freshness() instanceof Freshness.Live));
+    world.await(() ->
+        assertThat(views).allMatch(view -> view.current().freshness() instanceof Freshness.Live));
   }
 
   @ParameterizedTest

@@ -54,10 +54,8 @@ class MetricsTest {
       metric
           .getLongGaugeData()
           .getPoints()
-          .forEach(
-              point ->
-                  values.put(
-                      name + " " + point.getAttributes().get(state), (double) point.getValue()));
+          .forEach(point ->
+              values.put(name + " " + point.getAttributes().get(state), (double) point.getValue()));
       metric.getDoubleGaugeData().getPoints().forEach(point -> values.put(name, point.getValue()));
       metric
           .getLongSumData()
@@ -118,8 +116,7 @@ class MetricsTest {
     assertThat(spans.getFinishedSpanItems().stream().map(SpanData::getName))
         .containsExactly("registry lock", "registry configure");
     assertThat(spans.getFinishedSpanItems())
-        .allSatisfy(
-            each ->
-                assertThat(each.getParentSpanId()).isEqualTo(request.getSpanContext().getSpanId()));
+        .allSatisfy(each ->
+            assertThat(each.getParentSpanId()).isEqualTo(request.getSpanContext().getSpanId()));
   }
 }

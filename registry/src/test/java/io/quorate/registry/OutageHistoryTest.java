@@ -88,12 +88,11 @@ class OutageHistoryTest {
     faults.forEach(each -> each.network = () -> Runnable::run);
     world.restart();
     world.await(() -> assertThat(view.current().freshness()).isInstanceOf(Freshness.Live.class));
-    world.await(
-        () ->
-            assertThat(
-                    view.current().serving().stream()
-                        .collect(Collectors.toMap(Instance::id, Instance::weight)))
-                .isEqualTo(weights));
+    world.await(() ->
+        assertThat(
+                view.current().serving().stream()
+                    .collect(Collectors.toMap(Instance::id, Instance::weight)))
+            .isEqualTo(weights));
     all.forEach(Registry::close);
     assertThat(world.all(KEYS)).isEmpty();
     world.close();

@@ -305,11 +305,10 @@ abstract class RegistrationScenarios {
     long before = leases().getFirst().getID();
     slow.hold(KVGrpc.getTxnMethod());
     OutageHistoryTest.revokeAll(world);
-    world.await(
-        () ->
-            assertThat(leases())
-                .singleElement()
-                .satisfies(lease -> assertThat(lease.getID()).isNotEqualTo(before)));
+    world.await(() ->
+        assertThat(leases())
+            .singleElement()
+            .satisfies(lease -> assertThat(lease.getID()).isNotEqualTo(before)));
     slow.deliverAll();
     world.await(() -> assertThat(key().getVersion()).isEqualTo(1));
     late.close();

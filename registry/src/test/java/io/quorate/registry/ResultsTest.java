@@ -49,13 +49,12 @@ class ResultsTest {
 
       Configuration orders = registry.configuration("orders");
       CompletableFuture<Long> outer =
-          orders.change(
-              before -> {
-                if (before.isEmpty()) {
-                  orders.change(none -> Map.of("limit", "5")).join();
-                }
-                return Map.of("limit", before.get("limit") + "0");
-              });
+          orders.change(before -> {
+            if (before.isEmpty()) {
+              orders.change(none -> Map.of("limit", "5")).join();
+            }
+            return Map.of("limit", before.get("limit") + "0");
+          });
       assertThat(outer.join()).isEqualTo(2);
       assertThat(orders.entries().join()).isEqualTo(Map.of("limit", "50"));
     }

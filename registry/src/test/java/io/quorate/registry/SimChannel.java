@@ -47,10 +47,9 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
   private final ScheduledExecutorService timers;
   private final SimulatedBalancing balancing;
   private final SynchronizationContext context =
-      new SynchronizationContext(
-          (thread, failure) -> {
-            throw new AssertionError(failure);
-          });
+      new SynchronizationContext((thread, failure) -> {
+        throw new AssertionError(failure);
+      });
   private final NameResolver resolver;
   private final Thread owner = Thread.currentThread();
   private @Nullable LoadBalancer balancer;
@@ -312,13 +311,12 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
 
   @Override
   public void close() {
-    context.execute(
-        () -> {
-          resolver.shutdown();
-          if (balancer != null) {
-            balancer.shutdown();
-          }
-        });
+    context.execute(() -> {
+      resolver.shutdown();
+      if (balancer != null) {
+        balancer.shutdown();
+      }
+    });
     balancing.close();
   }
 }

@@ -34,15 +34,14 @@ final class UnstorableInstanceTest {
       for (Registry registry : List.of(own, own.withLayout(ServiceLayout.endpoints("go")))) {
         Instance valid = ORDERS.metadata("note", "😀".repeat(350_000));
         Registration registration = registry.register(valid);
-        invalid.forEach(
-            (message, instance) -> {
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> registry.register(instance))
-                  .withMessageMatching(message);
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> registration.update(now -> instance))
-                  .withMessageMatching(message);
-            });
+        invalid.forEach((message, instance) -> {
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> registry.register(instance))
+              .withMessageMatching(message);
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> registration.update(now -> instance))
+              .withMessageMatching(message);
+        });
         registration.update(now -> now.weight(5));
         assertThat(registry.view("orders").first().join().instances())
             .containsExactly(valid.weight(5));

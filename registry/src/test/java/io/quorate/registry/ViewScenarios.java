@@ -238,11 +238,10 @@ abstract class ViewScenarios {
 
   @Test
   void a_listener_that_fails_is_called_again() {
-    view.onChange(
-        snapshot -> {
-          seen.add(snapshot);
-          throw new IllegalStateException("the listener's own fault");
-        });
+    view.onChange(snapshot -> {
+      seen.add(snapshot);
+      throw new IllegalStateException("the listener's own fault");
+    });
     world.await(() -> assertThat(seen).hasSize(1));
     register(1);
     world.await(() -> assertThat(seen).hasSize(2));
@@ -254,22 +253,18 @@ abstract class ViewScenarios {
   void a_slow_listener_gets_the_latest_state() throws Exception {
     assumeTrue(isInstalled, "listeners of a virtual world are called by its only thread");
     CountDownLatch isSlow = new CountDownLatch(1);
-    view.onChange(
-        snapshot -> {
-          seen.add(snapshot);
-          await(isSlow);
-        });
+    view.onChange(snapshot -> {
+      seen.add(snapshot);
+      await(isSlow);
+    });
     AtomicReference<ServiceSnapshot> received = new AtomicReference<>(view.current());
     view.onChange(received::set); // Notified after the slow listener.
     world.await(() -> assertThat(seen).hasSize(1));
     for (int weight = 1; weight <= 1_000; weight++) {
       world.put(KEYS + "x", "{\"host\":\"h\",\"weight\":%d}".formatted(weight));
     }
-    world.await(
-        () ->
-            assertThat(received.get().instances())
-                .singleElement()
-                .returns(1_000, Instance::weight));
+    world.await(() ->
+        assertThat(received.get().instances()).singleElement().returns(1_000, Instance::weight));
     isSlow.countDown();
     world.await(() -> assertThat(seen.getLast()).isEqualTo(view.current()));
     assertThat(seen).hasSize(2);

@@ -181,11 +181,10 @@ final class WriteOrderTest {
     set("kept").join();
     Iterator<Executor> readThenDelay = List.<Executor>of(Runnable::run, delayed::add).iterator();
     CompletableFuture<Long> unknown =
-        limits.change(
-            now -> {
-              faults.network = readThenDelay::next;
-              return Map.of("pool", "late");
-            });
+        limits.change(now -> {
+          faults.network = readThenDelay::next;
+          return Map.of("pool", "late");
+        });
     faults.network = () -> Runnable::run;
     world.await(() -> assertThat(unknown).isCompletedExceptionally());
     assertThat(set("kept")).isCompletedWithValue(2L);
@@ -199,10 +198,9 @@ final class WriteOrderTest {
     RuntimeException ownCall = Status.UNAVAILABLE.asRuntimeException();
     CompletableFuture<Long> first = delay(() -> set("1"));
     CompletableFuture<Long> throwing =
-        limits.change(
-            now -> {
-              throw ownCall;
-            });
+        limits.change(now -> {
+          throw ownCall;
+        });
     CompletableFuture<Long> tooLarge = set("x".repeat(2 << 20));
     CompletableFuture<Long> missing = limits.rollback(7);
     CompletableFuture<Long> last = set("2");
@@ -255,10 +253,8 @@ final class WriteOrderTest {
   private Thread beginClosing() {
     Thread closing = Thread.ofPlatform().start(registry::close);
     Await.await()
-        .until(
-            () ->
-                !closing.isAlive()
-                    || (!lock.isHeld() && closing.getState() == Thread.State.WAITING));
+        .until(() ->
+            !closing.isAlive() || (!lock.isHeld() && closing.getState() == Thread.State.WAITING));
     return closing;
   }
 

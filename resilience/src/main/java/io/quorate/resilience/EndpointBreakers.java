@@ -235,16 +235,15 @@ final class EndpointBreakers extends LoadBalancer {
 
     @Override
     public void start(SubchannelStateListener listener) {
-      super.start(
-          info -> {
-            boolean was = isUp;
-            isUp = info.getState() == ConnectivityState.READY;
-            if (isUp != was) {
-              endpoint.connections.addAndGet(isUp ? 1 : -1);
-            }
+      super.start(info -> {
+        boolean was = isUp;
+        isUp = info.getState() == ConnectivityState.READY;
+        if (isUp != was) {
+          endpoint.connections.addAndGet(isUp ? 1 : -1);
+        }
 
-            listener.onSubchannelState(info);
-          });
+        listener.onSubchannelState(info);
+      });
     }
 
     @Override

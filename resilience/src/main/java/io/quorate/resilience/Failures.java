@@ -74,14 +74,13 @@ final class Failures {
   /** Returns whether the caller cancelled or interrupted the attempt. */
   static boolean isCancellation(Throwable failure) {
     return chain(failure).stream()
-        .anyMatch(
-            each -> {
-              Status status = status(each);
-              return each instanceof InterruptedException
-                  || each instanceof ClosedByInterruptException
-                  || each instanceof CancellationException
-                  || (status != null && status.getCode() == Status.Code.CANCELLED);
-            });
+        .anyMatch(each -> {
+          Status status = status(each);
+          return each instanceof InterruptedException
+              || each instanceof ClosedByInterruptException
+              || each instanceof CancellationException
+              || (status != null && status.getCode() == Status.Code.CANCELLED);
+        });
   }
 
   /** Returns whether no connection could be made, so that one request was not sent. */

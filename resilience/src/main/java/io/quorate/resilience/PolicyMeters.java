@@ -55,11 +55,10 @@ public final class PolicyMeters {
     PolicyRuntime runtime = requireNonNull(policy, "policy").runtime();
     requireNonNull(registry, "registry");
     List<Meter> gauges = new ArrayList<>();
-    GAUGES.forEach(
-        (name, value) -> {
-          var gauge = Gauge.builder(name, runtime, each -> value.applyAsDouble(each.settings()));
-          gauges.add(replace(name, runtime.context().policy(), gauge, registry));
-        });
+    GAUGES.forEach((name, value) -> {
+      var gauge = Gauge.builder(name, runtime, each -> value.applyAsDouble(each.settings()));
+      gauges.add(replace(name, runtime.context().policy(), gauge, registry));
+    });
     runtime.report(new Reports(registry, runtime, gauges));
   }
 
@@ -81,17 +80,12 @@ public final class PolicyMeters {
   private static void reportGroup(String policy, List<Policy> group, MeterRegistry registry) {
     List<PolicyRuntime> runtimes = group.stream().map(Policy::runtime).toList();
     runtimes.forEach(each -> each.report(new Reports(registry, each, List.of())));
-    GAUGES.forEach(
-        (name, value) -> {
-          Supplier<Number> max =
-              () ->
-                  runtimes.stream()
-                      .map(PolicyRuntime::settings)
-                      .mapToDouble(value)
-                      .max()
-                      .orElseThrow();
-          replace(name, policy, Gauge.builder(name, max), registry);
-        });
+    GAUGES.forEach((name, value) -> {
+      Supplier<Number> max =
+          () ->
+              runtimes.stream().map(PolicyRuntime::settings).mapToDouble(value).max().orElseThrow();
+      replace(name, policy, Gauge.builder(name, max), registry);
+    });
   }
 
   /** Removes any existing gauge with this name first, which the registry would otherwise keep. */

@@ -29,15 +29,14 @@ record RetryList(Set<String> names) {
         .map(Status.Code::name)
         .filter(entry::equalsIgnoreCase)
         .findAny()
-        .orElseGet(
-            () -> {
-              if (HTTP_STATUS.matcher(entry).matches() || CLASS_NAME.matcher(entry).matches()) {
-                return entry;
-              }
-              throw new IllegalArgumentException(
-                  "retryOn: '%s' (expected: a gRPC status code, an HTTP status from 400 to 599, or the name of an exception)"
-                      .formatted(entry));
-            });
+        .orElseGet(() -> {
+          if (HTTP_STATUS.matcher(entry).matches() || CLASS_NAME.matcher(entry).matches()) {
+            return entry;
+          }
+          throw new IllegalArgumentException(
+              "retryOn: '%s' (expected: a gRPC status code, an HTTP status from 400 to 599, or the name of an exception)"
+                  .formatted(entry));
+        });
   }
 
   /** Returns whether the status is listed, itself or as the gRPC code with the same meaning. */

@@ -52,15 +52,13 @@ class CallerContextTest {
     policy.call(() -> "sets the usual latency");
     CountDownLatch both = new CountDownLatch(2);
 
-    inContext(
-        () ->
-            policy.call(
-                () -> {
-                  seen.add(current());
-                  both.countDown();
-                  both.await();
-                  return "done";
-                }));
+    inContext(() ->
+        policy.call(() -> {
+          seen.add(current());
+          both.countDown();
+          both.await();
+          return "done";
+        }));
 
     assertThat(seen).containsExactly(EXPECTED, EXPECTED);
   }
@@ -68,15 +66,14 @@ class CallerContextTest {
   @Test
   void asynchronous_retries_and_the_fallback_run_in_the_callers_context() throws Exception {
     CompletableFuture<String> result =
-        inContext(
-            () ->
-                policy("backoff=1ms")
-                    .callAsyncOrElse(
-                        () -> {
-                          seen.add(current());
-                          return CompletableFuture.failedFuture(new IOException());
-                        },
-                        reason -> current()));
+        inContext(() ->
+            policy("backoff=1ms")
+                .callAsyncOrElse(
+                    () -> {
+                      seen.add(current());
+                      return CompletableFuture.failedFuture(new IOException());
+                    },
+                    reason -> current()));
 
     assertThat(result.get()).isEqualTo(EXPECTED);
     assertThat(seen).containsExactly(EXPECTED, EXPECTED, EXPECTED);

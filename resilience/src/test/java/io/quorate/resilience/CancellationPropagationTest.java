@@ -111,12 +111,11 @@ class CancellationPropagationTest {
       assertThat(chain.finished).hasValue(0);
       assertThat(chain.remaining)
           .hasSize(CALLS)
-          .allSatisfy(
-              (call, left) -> {
-                assertThat(left[0]).isGreaterThan(left[1]);
-                assertThat(left[1]).isGreaterThan(left[2]);
-                assertThat(left[2]).isPositive();
-              });
+          .allSatisfy((call, left) -> {
+            assertThat(left[0]).isGreaterThan(left[1]);
+            assertThat(left[1]).isGreaterThan(left[2]);
+            assertThat(left[2]).isPositive();
+          });
     } finally {
       timer.shutdownNow();
     }

@@ -62,14 +62,13 @@ class ClassificationTest {
     attempts.clear();
     long begun = world.nanos();
     CompletableFuture<Object> result =
-        policy.callAsync(
-            () -> {
-              attempts.add((world.nanos() - begun) / 1_000_000);
-              Object outcome = attempts.size() == 1 ? first : "done";
-              return outcome instanceof Throwable failure
-                  ? CompletableFuture.failedFuture(failure)
-                  : CompletableFuture.completedFuture(outcome);
-            });
+        policy.callAsync(() -> {
+          attempts.add((world.nanos() - begun) / 1_000_000);
+          Object outcome = attempts.size() == 1 ? first : "done";
+          return outcome instanceof Throwable failure
+              ? CompletableFuture.failedFuture(failure)
+              : CompletableFuture.completedFuture(outcome);
+        });
     while (!result.isDone()) {
       world.step();
     }
@@ -170,10 +169,9 @@ class ClassificationTest {
   void a_throwing_classifier_neither_loses_the_result_nor_leaks_a_permit() {
     Policy policy =
         policy("")
-            .classify(
-                any -> {
-                  throw new IllegalStateException("a bug");
-                });
+            .classify(any -> {
+              throw new IllegalStateException("a bug");
+            });
 
     assertThat(call(policy, "first")).isCompletedWithValue("first");
     assertThat(policy.status()).contains("; 0 calls in flight");
@@ -265,27 +263,23 @@ class ClassificationTest {
             new ArithmeticException(),
             new ArithmeticException(),
             new IOException())) {
-      assertThatThrownBy(
-              () ->
-                  unknown.call(
-                      () -> {
-                        throw each;
-                      }))
+      assertThatThrownBy(() ->
+              unknown.call(() -> {
+                throw each;
+              }))
           .isSameAs(each);
     }
     assertThatThrownBy(() -> unknown.call(() -> "next")).isInstanceOf(CallRefusedException.class);
 
     AtomicInteger sent = new AtomicInteger();
-    assertThatThrownBy(
-            () ->
-                Policy.of("bad", PolicyConfig.defaults())
-                    .idempotent()
-                    .call(
-                        () -> {
-                          sent.incrementAndGet();
-                          throw new IOException(
-                              "Server returned HTTP response code: 400 for URL: http://a/");
-                        }))
+    assertThatThrownBy(() ->
+            Policy.of("bad", PolicyConfig.defaults())
+                .idempotent()
+                .call(() -> {
+                  sent.incrementAndGet();
+                  throw new IOException(
+                      "Server returned HTTP response code: 400 for URL: http://a/");
+                }))
         .isInstanceOf(IOException.class);
     assertThat(sent).hasValue(1);
   }

@@ -104,9 +104,8 @@ class ClientMatrixTest {
               ServerServiceDefinition.builder(METHOD.getServiceName())
                   .addMethod(
                       METHOD,
-                      ServerCalls.asyncUnaryCall(
-                          (code, response) ->
-                              response.onError(Status.Code.valueOf(code).toStatus().asException())))
+                      ServerCalls.asyncUnaryCall((code, response) ->
+                          response.onError(Status.Code.valueOf(code).toStatus().asException())))
                   .build())
           .build()
           .start();
@@ -157,10 +156,8 @@ class ClientMatrixTest {
     AtomicBoolean hasFallenBack = new AtomicBoolean();
 
     Throwable thrown =
-        catchThrowable(
-            () ->
-                policy.callOrElse(
-                    () -> call(client, fault), failure -> hasFallenBack.getAndSet(true)));
+        catchThrowable(() ->
+            policy.callOrElse(() -> call(client, fault), failure -> hasFallenBack.getAndSet(true)));
 
     assertThat(hasFallenBack.get())
         .as("fallback after %s", thrown)

@@ -83,13 +83,12 @@ class EndpointBreakersTest {
                   .map(EquivalentAddressGroup::new)
                   .toList();
           args.getSynchronizationContext()
-              .execute(
-                  () -> {
-                    listener.onResult2(
-                        ResolutionResult.newBuilder()
-                            .setAddressesOrError(StatusOr.fromValue(all))
-                            .build());
-                  });
+              .execute(() -> {
+                listener.onResult2(
+                    ResolutionResult.newBuilder()
+                        .setAddressesOrError(StatusOr.fromValue(all))
+                        .build());
+              });
         }
 
         @Override
@@ -129,11 +128,10 @@ class EndpointBreakersTest {
     // Wait until all servers are connected. Use streams, because unary calls could count as slow
     // on a busy machine.
     await()
-        .until(
-            () -> {
-              list("a");
-              return calls.stream().allMatch(each -> each.get() > 0);
-            });
+        .until(() -> {
+          list("a");
+          return calls.stream().allMatch(each -> each.get() > 0);
+        });
   }
 
   @AfterEach
@@ -208,11 +206,10 @@ class EndpointBreakersTest {
     AtomicInteger first = calls.get(0);
     int before = first.get();
     await()
-        .until(
-            () -> {
-              assertThat(call()).isTrue();
-              return first.get() - before >= 100;
-            });
+        .until(() -> {
+          assertThat(call()).isTrue();
+          return first.get() - before >= 100;
+        });
   }
 
   @Test

@@ -101,10 +101,9 @@ class FallbackAndEventsTest {
   @Test
   void listeners_see_each_change_of_the_breaker_until_they_unsubscribe() throws Exception {
     List<PolicyEvent> events = new ArrayList<>();
-    policy.onEvent(
-        event -> {
-          throw new IllegalStateException("a broken listener");
-        });
+    policy.onEvent(event -> {
+      throw new IllegalStateException("a broken listener");
+    });
     Runnable unsubscribe = policy.onEvent(events::add);
 
     openBreaker();

@@ -162,11 +162,10 @@ class HealthyServiceTest {
       var unused =
           guard
               .call(hangs ? CompletableFuture::new : pool::call, importance, deadline)
-              .whenComplete(
-                  (value, failure) -> {
-                    ended++;
-                    rejected += failure instanceof CallRefusedException ? 1 : 0;
-                  });
+              .whenComplete((value, failure) -> {
+                ended++;
+                rejected += failure instanceof CallRefusedException ? 1 : 0;
+              });
     }
   }
 }

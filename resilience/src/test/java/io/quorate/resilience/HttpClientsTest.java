@@ -185,11 +185,10 @@ class HttpClientsTest {
     HttpResponse<InputStream> last =
         policy
             .idempotent()
-            .call(
-                () -> {
-                  responses.add(jdk.send(request, BodyHandlers.ofInputStream()));
-                  return responses.getLast();
-                });
+            .call(() -> {
+              responses.add(jdk.send(request, BodyHandlers.ofInputStream()));
+              return responses.getLast();
+            });
 
     assertThat(responses).hasSize(3).endsWith(last);
     assertThatThrownBy(() -> responses.getFirst().body().read()).hasMessage("closed");

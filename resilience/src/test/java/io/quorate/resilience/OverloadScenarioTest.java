@@ -73,11 +73,10 @@ class OverloadScenarioTest {
               var unused =
                   guard
                       .call(pool::call, isCritical ? Importance.CRITICAL : Importance.NORMAL, null)
-                      .whenComplete(
-                          (value, failure) -> {
-                            double latency = (world.nanos() - origin) / 1e9 - begun;
-                            calls.add(new Call(begun, latency, isCritical, failure == null));
-                          });
+                      .whenComplete((value, failure) -> {
+                        double latency = (world.nanos() - origin) / 1e9 - begun;
+                        calls.add(new Call(begun, latency, isCritical, failure == null));
+                      });
             });
         double uniform = (random.nextLong() >>> 11) * 0x1.0p-53;
         at += -Math.log(1 - uniform) / (200 * (isTrouble(at) ? during : before));
@@ -165,10 +164,9 @@ class OverloadScenarioTest {
       SimWorld world = new SimWorld(seed);
       SplittableRandom random = new SplittableRandom(seed);
       List<SimulatedGuard> guards =
-          Stream.generate(
-                  () ->
-                      SimulatedGuard.policy(
-                          world, "timeout=%1$s, attemptTimeout=%1$s".formatted(timeout)))
+          Stream.generate(() ->
+                  SimulatedGuard.policy(
+                      world, "timeout=%1$s, attemptTimeout=%1$s".formatted(timeout)))
               .limit(clients)
               .toList();
       WorkerPool pool =

@@ -163,10 +163,8 @@ class PolicyInterceptorTest {
     Policy policy = Policy.of("stock", PolicyConfig.parse("timeout=1h, attempts=1"));
     ManagedChannel both =
         policy.channel(InProcessChannelBuilder.forName(name).defaultServiceConfig(config));
-    assertThatThrownBy(
-            () ->
-                ClientCalls.blockingUnaryCall(
-                    both, FIND, CallOptions.DEFAULT, "always UNAVAILABLE"))
+    assertThatThrownBy(() ->
+            ClientCalls.blockingUnaryCall(both, FIND, CallOptions.DEFAULT, "always UNAVAILABLE"))
         .satisfies(failure -> assertThat(code(failure)).isEqualTo(Status.Code.UNAVAILABLE));
     both.shutdownNow();
     assertThat(requests).hasValue(1);
@@ -183,32 +181,27 @@ class PolicyInterceptorTest {
   void a_timeout_fails_the_call_and_cancels_it_on_the_server() throws InterruptedException {
     Policy policy = Policy.of("stock", PolicyConfig.parse("timeout=50ms, attempts=1"));
     await()
-        .until(
-            () -> {
-              assertThatThrownBy(() -> call(FIND, "hang", policy))
-                  .satisfies(
-                      failure ->
-                          assertThat(code(failure)).isEqualTo(Status.Code.DEADLINE_EXCEEDED));
-              return requests.get()
-                  > 0; // The timeout may expire before the call reaches the server.
-            });
+        .until(() -> {
+          assertThatThrownBy(() -> call(FIND, "hang", policy))
+              .satisfies(
+                  failure -> assertThat(code(failure)).isEqualTo(Status.Code.DEADLINE_EXCEEDED));
+          return requests.get() > 0; // The timeout may expire before the call reaches the server.
+        });
     cancelled.await();
   }
 
   @Test
   void cancelling_the_callers_context_cancels_a_retry() {
     Context.CancellableContext callers = Context.current().withCancellation();
-    callers.run(
-        () -> {
-          Policy policy = Policy.of("stock", PolicyConfig.parse("backoff=1ms, timeout=1h"));
-          Thread.startVirtualThread(
-              () -> {
-                await().until(() -> requests.get() >= 2);
-                callers.cancel(null);
-              });
-          assertThatThrownBy(() -> call(FIND, "once UNAVAILABLE then hang", policy))
-              .satisfies(failure -> assertThat(code(failure)).isEqualTo(Status.Code.CANCELLED));
-        });
+    callers.run(() -> {
+      Policy policy = Policy.of("stock", PolicyConfig.parse("backoff=1ms, timeout=1h"));
+      Thread.startVirtualThread(() -> {
+        await().until(() -> requests.get() >= 2);
+        callers.cancel(null);
+      });
+      assertThatThrownBy(() -> call(FIND, "once UNAVAILABLE then hang", policy))
+          .satisfies(failure -> assertThat(code(failure)).isEqualTo(Status.Code.CANCELLED));
+    });
   }
 
   @Test

@@ -29,13 +29,12 @@ class PolicyMetersTest {
 
     AtomicInteger attempts = new AtomicInteger();
     int result =
-        policy.call(
-            () -> {
-              if (attempts.incrementAndGet() == 1) {
-                throw new ConnectException("refused");
-              }
-              return attempts.get();
-            });
+        policy.call(() -> {
+          if (attempts.incrementAndGet() == 1) {
+            throw new ConnectException("refused");
+          }
+          return attempts.get();
+        });
 
     assertThat(result).isEqualTo(2);
     assertThat(rejected).as("two attempts and a retry").hasValue(3);

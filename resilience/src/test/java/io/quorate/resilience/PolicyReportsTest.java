@@ -84,23 +84,21 @@ class PolicyReportsTest {
       metric
           .getData()
           .getPoints()
-          .forEach(
-              point -> {
-                String more =
-                    point.getAttributes().asMap().entrySet().stream()
-                        .filter(each -> !each.getKey().getKey().endsWith("policy"))
-                        .map(each -> " " + each.getValue())
-                        .findFirst()
-                        .orElse("");
-                double value =
-                    switch (point) {
-                      case io.opentelemetry.sdk.metrics.data.LongPointData data -> data.getValue();
-                      case io.opentelemetry.sdk.metrics.data.HistogramPointData data ->
-                          data.getCount();
-                      default -> throw new AssertionError(point);
-                    };
-                metrics.put(name + more, value);
-              });
+          .forEach(point -> {
+            String more =
+                point.getAttributes().asMap().entrySet().stream()
+                    .filter(each -> !each.getKey().getKey().endsWith("policy"))
+                    .map(each -> " " + each.getValue())
+                    .findFirst()
+                    .orElse("");
+            double value =
+                switch (point) {
+                  case io.opentelemetry.sdk.metrics.data.LongPointData data -> data.getValue();
+                  case io.opentelemetry.sdk.metrics.data.HistogramPointData data -> data.getCount();
+                  default -> throw new AssertionError(point);
+                };
+            metrics.put(name + more, value);
+          });
     }
     return metrics;
   }

@@ -159,12 +159,11 @@ class RateLimiterTest {
     for (int i = 0; i < 8; i++) {
       threads.add(
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    for (int n = 0; n < 1_000; n++) {
-                      granted.addAndGet(limiter.tryAcquire("a") ? 1 : 0);
-                    }
-                  }));
+              .start(() -> {
+                for (int n = 0; n < 1_000; n++) {
+                  granted.addAndGet(limiter.tryAcquire("a") ? 1 : 0);
+                }
+              }));
     }
     for (Thread thread : threads) {
       thread.join();

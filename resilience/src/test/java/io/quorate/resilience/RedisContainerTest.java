@@ -66,11 +66,10 @@ final class RedisContainerTest {
         AtomicInteger probes = new AtomicInteger();
         await()
             .pollInterval(Duration.ofMillis(10))
-            .until(
-                () -> {
-                  limiter.tryAcquire("probe-" + probes.getAndIncrement());
-                  return responses.get() > before;
-                });
+            .until(() -> {
+              limiter.tryAcquire("probe-" + probes.getAndIncrement());
+              return responses.get() > before;
+            });
         // The local limit has never seen this key, and would grant it permits.
         assertThat(granted(limiter, "ann")).isZero();
       }

@@ -211,12 +211,11 @@ class RedisFaultsTest {
       threads.add(
           Thread.ofPlatform()
               .daemon()
-              .start(
-                  () -> {
-                    var decision = limiter.decide("caller", cost, fallbacks::incrementAndGet);
-                    requests.add(
-                        new Request(began, now, cost, decision.isAllowed(), decision.retryAfter()));
-                  }));
+              .start(() -> {
+                var decision = limiter.decide("caller", cost, fallbacks::incrementAndGet);
+                requests.add(
+                    new Request(began, now, cost, decision.isAllowed(), decision.retryAfter()));
+              }));
       settle();
     }
 

@@ -73,10 +73,9 @@ class RedisOutageTest {
 
   private void awaitAllWaiting(int inRedis) {
     await()
-        .until(
-            () ->
-                blocked.get() >= inRedis
-                    && threads.stream().allMatch(each -> each.getState() == Thread.State.WAITING));
+        .until(() ->
+            blocked.get() >= inRedis
+                && threads.stream().allMatch(each -> each.getState() == Thread.State.WAITING));
   }
 
   private void connect() {

@@ -87,11 +87,9 @@ class RedisTopologiesTest {
             "--cluster-yes")
         .runSuccessfully();
     await()
-        .until(
-            () ->
-                ports.stream()
-                    .allMatch(
-                        port -> query(port, Jedis::clusterInfo).contains("cluster_state:ok")));
+        .until(() ->
+            ports.stream()
+                .allMatch(port -> query(port, Jedis::clusterInfo).contains("cluster_state:ok")));
 
     try (var client = RedisClusterClient.create(new HostAndPort(HOST, ports.getFirst()))) {
       for (int i = 0; i < 20; i++) {

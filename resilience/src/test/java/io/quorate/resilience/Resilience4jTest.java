@@ -56,24 +56,22 @@ class Resilience4jTest {
   private Object call(Object... outcomes) throws Exception {
     Queue<Object> rest = new ArrayDeque<>(List.of(outcomes));
     if (!isAsync) {
-      return policy.call(
-          () -> {
-            Object outcome = rest.remove();
-            if (outcome instanceof Exception failure) {
-              throw failure;
-            }
-            return outcome;
-          });
+      return policy.call(() -> {
+        Object outcome = rest.remove();
+        if (outcome instanceof Exception failure) {
+          throw failure;
+        }
+        return outcome;
+      });
     }
     try {
       return policy
-          .callAsync(
-              () -> {
-                Object outcome = rest.remove();
-                return outcome instanceof Exception failure
-                    ? CompletableFuture.failedFuture(failure)
-                    : CompletableFuture.completedFuture(outcome);
-              })
+          .callAsync(() -> {
+            Object outcome = rest.remove();
+            return outcome instanceof Exception failure
+                ? CompletableFuture.failedFuture(failure)
+                : CompletableFuture.completedFuture(outcome);
+          })
           .get();
     } catch (ExecutionException e) {
       throw (Exception) e.getCause();

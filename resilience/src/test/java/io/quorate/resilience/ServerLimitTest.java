@@ -141,10 +141,9 @@ class ServerLimitTest {
       ManagedChannel channel = server.channel(policy);
       for (int i = 0; i < 30; i++) {
         assertThatThrownBy(() -> call(channel, "more", CallOptions.DEFAULT))
-            .satisfies(
-                e ->
-                    assertThat(((StatusRuntimeException) e).getStatus().getCode())
-                        .isEqualTo(Status.Code.RESOURCE_EXHAUSTED));
+            .satisfies(e ->
+                assertThat(((StatusRuntimeException) e).getStatus().getCode())
+                    .isEqualTo(Status.Code.RESOURCE_EXHAUSTED));
       }
       assertThat(policy.status()).startsWith("stock: circuit breaker closed");
     }

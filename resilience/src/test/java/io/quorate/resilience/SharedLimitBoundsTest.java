@@ -33,13 +33,10 @@ class SharedLimitBoundsTest {
 
   static Stream<Object[]> loads() {
     return Stream.of(Traffic.values())
-        .flatMap(
-            traffic ->
-                Stream.of(4, 10)
-                    .flatMap(
-                        processes ->
-                            Stream.of(100, 1_000)
-                                .map(rate -> new Object[] {traffic, processes, rate})));
+        .flatMap(traffic ->
+            Stream.of(4, 10)
+                .flatMap(processes ->
+                    Stream.of(100, 1_000).map(rate -> new Object[] {traffic, processes, rate})));
   }
 
   @ParameterizedTest(name = "{0}, {1} processes, {2} a second, seed 1")
@@ -51,16 +48,15 @@ class SharedLimitBoundsTest {
       RedisScript script = script(client, 0);
       int burst = rate / 2;
       var shared =
-          Stream.generate(
-                  () ->
-                      new SharedRateLimiter(
-                          "api",
-                          rate,
-                          SECOND,
-                          burst,
-                          script,
-                          RateLimiter.of(1, Duration.ofDays(1), 1),
-                          now::get))
+          Stream.generate(() ->
+                  new SharedRateLimiter(
+                      "api",
+                      rate,
+                      SECOND,
+                      burst,
+                      script,
+                      RateLimiter.of(1, Duration.ofDays(1), 1),
+                      now::get))
               .limit(processes)
               .toList();
       Bucket local = new Bucket(rate, burst);

@@ -72,15 +72,14 @@ interface SimulatedGuard {
       Duration timeout = deadline == null ? Duration.ofSeconds(10) : deadline;
       CompletableFuture<String> response = service.get();
       world.after(timeout, () -> response.cancel(true));
-      return response.whenComplete(
-          (value, failure) -> {
-            long now = world.nanos();
-            if (failure == null) {
-              admission.responded(permit, now, now - begun, timeout.toNanos());
-            } else {
-              admission.timedOut(permit, now, now - begun);
-            }
-          });
+      return response.whenComplete((value, failure) -> {
+        long now = world.nanos();
+        if (failure == null) {
+          admission.responded(permit, now, now - begun, timeout.toNanos());
+        } else {
+          admission.timedOut(permit, now, now - begun);
+        }
+      });
     };
   }
 }

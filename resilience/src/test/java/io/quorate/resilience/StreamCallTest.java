@@ -199,18 +199,16 @@ class StreamCallTest {
         });
     List<String> received = new ArrayList<>();
     await()
-        .until(
-            () -> {
-              Iterator<String> responses =
-                  ClientCalls.blockingServerStreamingCall(
-                      channel("streamIdle=100ms"), LIST, CallOptions.DEFAULT, "a");
-              assertThatThrownBy(() -> responses.forEachRemaining(received::add))
-                  .satisfies(
-                      e -> assertThat(status(e).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED))
-                  .hasMessageContaining(
-                      "stock: the stream timed out after 100ms without a message");
-              return !received.isEmpty(); // The first message may take too long as well.
-            });
+        .until(() -> {
+          Iterator<String> responses =
+              ClientCalls.blockingServerStreamingCall(
+                  channel("streamIdle=100ms"), LIST, CallOptions.DEFAULT, "a");
+          assertThatThrownBy(() -> responses.forEachRemaining(received::add))
+              .satisfies(
+                  e -> assertThat(status(e).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED))
+              .hasMessageContaining("stock: the stream timed out after 100ms without a message");
+          return !received.isEmpty(); // The first message may take too long as well.
+        });
     assertThat(received).containsExactly("a");
     cancelled.await();
   }
@@ -228,14 +226,12 @@ class StreamCallTest {
           }
         });
     await()
-        .until(
-            () -> {
-              assertThatThrownBy(() -> list(channel("streamAge=100ms"), LIST))
-                  .satisfies(
-                      e ->
-                          assertThat(status(e).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED));
-              return attempts.get() > 0; // The stream may expire before it reaches the server.
-            });
+        .until(() -> {
+          assertThatThrownBy(() -> list(channel("streamAge=100ms"), LIST))
+              .satisfies(
+                  e -> assertThat(status(e).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED));
+          return attempts.get() > 0; // The stream may expire before it reaches the server.
+        });
     cancelled.await();
   }
 
@@ -244,22 +240,21 @@ class StreamCallTest {
     server =
         TestServer.of(
             TALK,
-            ServerCalls.asyncBidiStreamingCall(
-                response ->
-                    new StreamObserver<>() {
-                      @Override
-                      public void onNext(String message) {
-                        response.onNext(message + "!");
-                      }
+            ServerCalls.asyncBidiStreamingCall(response ->
+                new StreamObserver<>() {
+                  @Override
+                  public void onNext(String message) {
+                    response.onNext(message + "!");
+                  }
 
-                      @Override
-                      public void onError(Throwable failure) {}
+                  @Override
+                  public void onError(Throwable failure) {}
 
-                      @Override
-                      public void onCompleted() {
-                        response.onCompleted();
-                      }
-                    }),
+                  @Override
+                  public void onCompleted() {
+                    response.onCompleted();
+                  }
+                }),
             any -> {});
     List<String> received = new ArrayList<>();
     CompletableFuture<Void> end = new CompletableFuture<>();

@@ -65,15 +65,14 @@ final class TestServer implements AutoCloseable {
       throws IOException {
     return of(
         method,
-        ServerCalls.asyncUnaryCall(
-            (request, response) -> {
-              try {
-                response.onNext(handler.handle(request));
-                response.onCompleted();
-              } catch (Exception e) {
-                response.onError(e);
-              }
-            }),
+        ServerCalls.asyncUnaryCall((request, response) -> {
+          try {
+            response.onNext(handler.handle(request));
+            response.onCompleted();
+          } catch (Exception e) {
+            response.onError(e);
+          }
+        }),
         settings);
   }
 

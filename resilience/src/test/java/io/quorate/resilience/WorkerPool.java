@@ -26,12 +26,11 @@ final class WorkerPool {
 
   CompletableFuture<String> call() {
     CompletableFuture<String> response = new CompletableFuture<>();
-    queue.add(
-        () -> {
-          if (!response.isDone()) {
-            queue.add(() -> handle(response));
-          }
-        });
+    queue.add(() -> {
+      if (!response.isDone()) {
+        queue.add(() -> handle(response));
+      }
+    });
     dispatch();
     return response;
   }

@@ -56,12 +56,11 @@ final class Choice {
             StepKind.COMPENSATABLE,
             Codec.of("firstOf " + name, choice::encode, choice::decode),
             StepRole.AWAIT)
-        .with(
-            copy -> {
-              copy.choice = choice;
-              copy.waitTime = Collections.min(options.stream().map(Step::waitTime).toList());
-              copy.waitEnd = (context, input, now) -> earliest(options, context, input, now);
-            });
+        .with(copy -> {
+          copy.choice = choice;
+          copy.waitTime = Collections.min(options.stream().map(Step::waitTime).toList());
+          copy.waitEnd = (context, input, now) -> earliest(options, context, input, now);
+        });
   }
 
   private static <I> WaitEnd.Expiry earliest(

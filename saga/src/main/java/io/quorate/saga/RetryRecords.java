@@ -29,12 +29,11 @@ record RetryRecords<I>(SagaTransitionBuilder<I> builder, boolean isInDatabase) {
         .state()
         .ledger()
         .steps()
-        .forEach(
-            (name, step) -> {
-              if (step.retryAt() != null && omitsAttempts(name, step.attempts())) {
-                builder.keepInMemory();
-              }
-            });
+        .forEach((name, step) -> {
+          if (step.retryAt() != null && omitsAttempts(name, step.attempts())) {
+            builder.keepInMemory();
+          }
+        });
   }
 
   private boolean omitsAttempts(String name, int attempts) {

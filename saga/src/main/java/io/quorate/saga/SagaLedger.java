@@ -125,12 +125,11 @@ record SagaLedger(
   /** Returns the steps whose action may have been called, and may be called again. */
   Set<String> unfinished() {
     Set<String> unfinished = mayBeRunning();
-    steps.forEach(
-        (name, state) -> {
-          if (forward() && !state.is(StepState.Status.DONE)) {
-            unfinished.add(name);
-          }
-        });
+    steps.forEach((name, state) -> {
+      if (forward() && !state.is(StepState.Status.DONE)) {
+        unfinished.add(name);
+      }
+    });
     return unfinished;
   }
 

@@ -42,11 +42,10 @@ final class SagaLocks {
   /** Makes the steps that wait for one lock due, and restarts their backoff. */
   static <I> SagaState<I> withoutBackoff(SagaState<I> state, String lock, Instant now) {
     Map<String, SagaState.LockWait> waits = new LinkedHashMap<>(state.lockWaits());
-    waits.replaceAll(
-        (step, wait) ->
-            wait.lock().equals(lock)
-                ? new SagaState.LockWait(lock, wait.since(), /* tries= */ 1, now, wait.holder())
-                : wait);
+    waits.replaceAll((step, wait) ->
+        wait.lock().equals(lock)
+            ? new SagaState.LockWait(lock, wait.since(), /* tries= */ 1, now, wait.holder())
+            : wait);
     return state.with(state.inFlight(), waits, state.polls());
   }
 

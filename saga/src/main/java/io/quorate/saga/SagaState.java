@@ -327,9 +327,8 @@ record SagaState<I>(
     }
     return !retired.isEmpty()
         && retired.values().stream()
-            .anyMatch(
-                s ->
-                    s.kind() != StepKind.COMPENSATABLE && step(s.name()).is(StepState.Status.DONE));
+            .anyMatch(s ->
+                s.kind() != StepKind.COMPENSATABLE && step(s.name()).is(StepState.Status.DONE));
   }
 
   private boolean hasOrMayHaveEffect(String name) {

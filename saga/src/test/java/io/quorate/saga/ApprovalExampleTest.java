@@ -62,9 +62,8 @@ class ApprovalExampleTest {
           .then(approval.when((call, order) -> order.cents() > 100_00))
           .then(steps.sleep("cool-off", ofDays(3)))
           .then(charge)
-          .onEnd(
-              (call, order) ->
-                  mail.put(call.key(), call.undoReason().isEmpty() ? "confirmed" : "cancelled"))
+          .onEnd((call, order) ->
+              mail.put(call.key(), call.undoReason().isEmpty() ? "confirmed" : "cancelled"))
           .build();
 
   // #endregion

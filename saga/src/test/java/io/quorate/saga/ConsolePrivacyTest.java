@@ -155,10 +155,9 @@ final class ConsolePrivacyTest extends Running {
   void an_authorizer_that_throws_hides_error_texts() throws IOException {
     TxConsole.Builder console =
         console()
-            .authorizer(
-                caller -> {
-                  throw new IllegalStateException("no directory");
-                });
+            .authorizer(caller -> {
+              throw new IllegalStateException("no directory");
+            });
     assertThat(new ConsoleClient(console.build()).show("parked")).doesNotContain(SECRET);
   }
 

@@ -331,10 +331,9 @@ final class ConsoleTest {
   void an_error_in_the_authorizer_denies_the_action() throws IOException {
     TxConsole broken =
         builder()
-            .authorizer(
-                caller -> {
-                  throw new NoClassDefFoundError("Roles");
-                })
+            .authorizer(caller -> {
+              throw new NoClassDefFoundError("Roles");
+            })
             .build();
 
     assertThat(new ConsoleClient(broken).act(CANCEL, OPERATOR).status()).isEqualTo(500);

@@ -118,11 +118,10 @@ class ControlFlowTest extends LongRunning {
     var order =
         SagaDefinition.named("order", 1, String.class)
             .then(approval)
-            .onEnd(
-                (c, input) -> {
-                  calls.add(c.key() + " " + c.undoReason().orElseThrow());
-                  new CountDownLatch(calls.size() == 1 ? 1 : 0).await();
-                })
+            .onEnd((c, input) -> {
+              calls.add(c.key() + " " + c.undoReason().orElseThrow());
+              new CountDownLatch(calls.size() == 1 ? 1 : 0).await();
+            })
             .build();
     start(setup, order);
     owner().cancel(ID, "changed plans").join();

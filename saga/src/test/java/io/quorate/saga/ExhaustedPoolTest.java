@@ -100,16 +100,15 @@ final class ExhaustedPoolTest {
       for (int i = 0; i < 12; i++) {
         TxId id = new TxId("order/" + i);
         outcomes.add(
-            callers.submit(
-                () -> {
-                  try (Connection held = pool.getConnection()) {
-                    held.setAutoCommit(false);
-                    exhausted.countDown();
-                    exhausted.await();
-                    sagas.run(SAGA, id, "lamp");
-                    return sagas.outcome(id).orElseThrow();
-                  }
-                }));
+            callers.submit(() -> {
+              try (Connection held = pool.getConnection()) {
+                held.setAutoCommit(false);
+                exhausted.countDown();
+                exhausted.await();
+                sagas.run(SAGA, id, "lamp");
+                return sagas.outcome(id).orElseThrow();
+              }
+            }));
       }
     }
     for (Future<?> outcome : outcomes) {

@@ -270,9 +270,8 @@ class ForwardTest {
       assertThatThrownBy(() -> SagaDriver.begin(saga, ORDER))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("step authorize: lock: ");
-      assertThatThrownBy(
-              () ->
-                  saga.protocol().enlist(SagaDriver.TX, saga.input().encode(ORDER), Instant.EPOCH))
+      assertThatThrownBy(() ->
+              saga.protocol().enlist(SagaDriver.TX, saga.input().encode(ORDER), Instant.EPOCH))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }

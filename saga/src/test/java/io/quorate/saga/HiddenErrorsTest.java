@@ -103,14 +103,13 @@ final class HiddenErrorsTest {
   @Test
   void callers_get_no_message_of_any_exception() {
     try (LongStream seeds = Scaled.seeds(300, 20_000)) {
-      seeds.forEach(
-          seed -> {
-            var random = new Random(seed * 0x9E3779B97F4A7C15L);
-            assertThat(reasons(exception(random), random.nextBoolean()))
-                .as("seed %d", seed)
-                .hasSize(2)
-                .allMatch(reason -> reason.startsWith("pay ") && !reason.contains(SECRET));
-          });
+      seeds.forEach(seed -> {
+        var random = new Random(seed * 0x9E3779B97F4A7C15L);
+        assertThat(reasons(exception(random), random.nextBoolean()))
+            .as("seed %d", seed)
+            .hasSize(2)
+            .allMatch(reason -> reason.startsWith("pay ") && !reason.contains(SECRET));
+      });
     }
   }
 

@@ -205,12 +205,11 @@ class HttpServiceTest extends Running {
     var saga = saga(1, pay(service(503), StepKind.PIVOT));
     CompletableFuture<Duration> pause = new CompletableFuture<>();
     RuntimeConfig config =
-        QUICK.withObserver(
-            event -> {
-              if (event instanceof TxEvent.RetryScheduled retry) {
-                pause.complete(retry.pause());
-              }
-            });
+        QUICK.withObserver(event -> {
+          if (event instanceof TxEvent.RetryScheduled retry) {
+            pause.complete(retry.pause());
+          }
+        });
     opened(SagaCoordinator.open(log(), config, saga)).run(saga, ID, "lamp", Duration.ZERO);
     assertThat(pause.get()).isEqualTo(Duration.ofHours(1));
   }

@@ -55,10 +55,9 @@ final class InputTest {
     var saga = order().then(steps.pivot("save", changes)).build();
     try (TestSagas sagas = TestSagas.open(saga)) {
       assertThat(IntStream.range(0, 150).mapToObj(i -> new TxId("order/" + i)))
-          .allSatisfy(
-              id ->
-                  assertThat(sagas.run(saga, id, new Order()))
-                      .isEqualTo(new Outcome.Parked<>(id, "save", CHANGED, 1)));
+          .allSatisfy(id ->
+              assertThat(sagas.run(saga, id, new Order()))
+                  .isEqualTo(new Outcome.Parked<>(id, "save", CHANGED, 1)));
     }
   }
 

@@ -57,10 +57,9 @@ final class KilledPivotTest {
       first.awaitExit();
     }
     var saga =
-        order(
-            (call, order) -> {
-              throw new Refusal("unknown voucher");
-            });
+        order((call, order) -> {
+          throw new Refusal("unknown voucher");
+        });
 
     try (var pool = pool(url);
         var log = log(pool);
@@ -85,14 +84,13 @@ final class KilledPivotTest {
         wallets == null ? INVALID : Stream.concat(INVALID.stream(), Stream.of(PAID)).toList();
     var inFlight = new CountDownLatch(ids.size());
     var saga =
-        order(
-            (call, order) -> {
-              if (call.tx().equals(PAID)) {
-                wallets.handle(call.branch(), 40);
-              }
-              inFlight.countDown();
-              new CountDownLatch(1).await();
-            });
+        order((call, order) -> {
+          if (call.tx().equals(PAID)) {
+            wallets.handle(call.branch(), 40);
+          }
+          inFlight.countDown();
+          new CountDownLatch(1).await();
+        });
     var sagas = SagaCoordinator.open(log(pool), CONFIG, saga);
     for (TxId id : ids) {
       sagas.start(saga, id, "lamp");

@@ -34,11 +34,10 @@ final class LargeBatchTest extends Running {
     Step.Work<String> request =
         (call, input) ->
             workers
-                .submit(
-                    () -> {
-                      Thread.sleep(Duration.ofMillis(400));
-                      return null;
-                    })
+                .submit(() -> {
+                  Thread.sleep(Duration.ofMillis(400));
+                  return null;
+                })
                 .get();
     var saga = saga(1, steps.compensatable("reserve", request, (call, input) -> {}));
     Postgres server = Postgres.shared();
@@ -57,11 +56,10 @@ final class LargeBatchTest extends Running {
         SagaCoordinator replica = all.get(i % replicas);
         TxId id = new TxId("bill/" + i);
         var unused =
-            callers.submit(
-                () -> {
-                  replica.start(saga, id, "lamp");
-                  return outcomes.add(replica.runAsync(saga, id, "lamp"));
-                });
+            callers.submit(() -> {
+              replica.start(saga, id, "lamp");
+              return outcomes.add(replica.runAsync(saga, id, "lamp"));
+            });
       }
     }
 

@@ -120,12 +120,11 @@ class LoadTest extends Running {
     try (Connection own = database.getConnection();
         var enough = own.prepareStatement("select 1 from tx_epoch where renewals > 3")) {
       for (int i = 0; i < 4 * Runtime.getRuntime().availableProcessors(); i++) {
-        Thread.startVirtualThread(
-            () -> {
-              while (busy.get()) {
-                Thread.onSpinWait();
-              }
-            });
+        Thread.startVirtualThread(() -> {
+          while (busy.get()) {
+            Thread.onSpinWait();
+          }
+        });
       }
       await().pollInterval(Duration.ofMillis(10)).until(() -> enough.executeQuery().next());
     } finally {

@@ -86,10 +86,9 @@ class LockWakeUpTest extends Running {
   }
 
   private void failNextAppend() {
-    engine.intercept(
-        write -> {
-          throw new LogUnavailableException("injected");
-        });
+    engine.intercept(write -> {
+      throw new LogUnavailableException("injected");
+    });
   }
 
   @ParameterizedTest

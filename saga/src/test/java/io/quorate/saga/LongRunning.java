@@ -211,13 +211,12 @@ abstract class LongRunning extends Running {
   /** Waits until the saga has a due time more than a minute ahead, and returns that. */
   Instant awaitWaiting(TxId id) {
     await()
-        .until(
-            () ->
-                ownersLog()
-                    .head(id)
-                    .map(TxHead::due)
-                    .filter(due -> due.isAfter(ownersLog().now().plusSeconds(60)))
-                    .isPresent());
+        .until(() ->
+            ownersLog()
+                .head(id)
+                .map(TxHead::due)
+                .filter(due -> due.isAfter(ownersLog().now().plusSeconds(60)))
+                .isPresent());
     return requireNonNull(ownersLog().head(id).orElseThrow().due());
   }
 

@@ -226,19 +226,17 @@ class MigrationTest {
 
   @Test
   void a_migration_with_a_missing_or_unknown_step_is_rejected_when_built() {
-    assertThatThrownBy(
-            () ->
-                v2().then(shop.hold)
-                    .then(reserve)
-                    .migrate(Migration.<Shop.Order>from(1).keep("hold"))
-                    .build())
+    assertThatThrownBy(() ->
+            v2().then(shop.hold)
+                .then(reserve)
+                .migrate(Migration.<Shop.Order>from(1).keep("hold"))
+                .build())
         .isInstanceOf(InvalidSagaException.class)
         .hasMessageContaining("does not cover the steps [reserve-money]");
-    assertThatThrownBy(
-            () ->
-                v2().then(shop.hold)
-                    .migrate(Migration.<Shop.Order>from(1).keep("hold", "gone"))
-                    .build())
+    assertThatThrownBy(() ->
+            v2().then(shop.hold)
+                .migrate(Migration.<Shop.Order>from(1).keep("hold", "gone"))
+                .build())
         .hasMessageContaining("leads to [gone]");
     assertThatThrownBy(() -> Migration.<Shop.Order>from(1).keep("a").rename("b", "a"))
         .hasMessageContaining("new step \"a\" twice");

@@ -95,12 +95,11 @@ final class MillionWaitingProcess {
       for (int next = from; next < to; next += IN_FLIGHT) {
         List<Callable<Boolean>> starts =
             IntStream.range(next, next + IN_FLIGHT)
-                .<Callable<Boolean>>mapToObj(
-                    n ->
-                        () -> {
-                          sagas.start(definition(n), id(n), n);
-                          return true;
-                        })
+                .<Callable<Boolean>>mapToObj(n ->
+                    () -> {
+                      sagas.start(definition(n), id(n), n);
+                      return true;
+                    })
                 .toList();
         for (Future<Boolean> start : callers.invokeAll(starts)) {
           start.get();

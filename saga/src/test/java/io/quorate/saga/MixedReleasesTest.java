@@ -88,11 +88,10 @@ class MixedReleasesTest extends LongRunning {
     events.clear();
     await()
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              advance(Duration.ZERO);
-              return events.stream().filter(TxEvent.Recovered.class::isInstance).count() >= 2;
-            });
+        .until(() -> {
+          advance(Duration.ZERO);
+          return events.stream().filter(TxEvent.Recovered.class::isInstance).count() >= 2;
+        });
   }
 
   @ParameterizedTest

@@ -238,13 +238,12 @@ final class OrderedSagasExampleTest extends Running {
     var config =
         QUICK
             .withLease(ofMinutes(5))
-            .withObserver(
-                event -> {
-                  if (event instanceof TxEvent.Answered answered
-                      && answered.verdict() instanceof Verdict.Ongoing) {
-                    polls.merge(answered.tx(), 1, Integer::sum);
-                  }
-                });
+            .withObserver(event -> {
+              if (event instanceof TxEvent.Answered answered
+                  && answered.verdict() instanceof Verdict.Ongoing) {
+                polls.merge(answered.tx(), 1, Integer::sum);
+              }
+            });
     return opened(SagaCoordinator.share(log, config, saga));
   }
 

@@ -110,12 +110,11 @@ class ParallelListTest extends LongRunning {
 
   @Test
   void the_order_of_kinds_is_checked_when_the_definition_is_built() {
-    assertThatThrownBy(
-            () ->
-                SagaDefinition.named("order", 1, String.class)
-                    .then(pay)
-                    .forEachComputed("line", (c, input) -> List.of(input), hold.parallelism(2))
-                    .build())
+    assertThatThrownBy(() ->
+            SagaDefinition.named("order", 1, String.class)
+                .then(pay)
+                .forEachComputed("line", (c, input) -> List.of(input), hold.parallelism(2))
+                .build())
         .isInstanceOf(InvalidSagaException.class);
     assertThatThrownBy(() -> saga(1, hold.parallelism(2)))
         .hasMessageContaining("only to the step of a forEach");

@@ -128,19 +128,18 @@ final class PivotWorkTest extends Running {
   void a_step_that_refuses_after_a_lost_response_is_retried(int secondStatus) throws Exception {
     var participant = TxHttp.participant((ref, body) -> wallets.handle(ref, 40));
     var bank =
-        serve(
-            exchange -> {
-              BranchRef ref = ref(exchange);
-              if (ref.attempt() > 2) {
-                participant.handle(exchange);
-                return;
-              }
-              if (ref.attempt() == 1) {
-                wallets.handle(ref, 40);
-              }
-              exchange.sendResponseHeaders(ref.attempt() == 1 ? 504 : secondStatus, -1);
-              exchange.close();
-            });
+        serve(exchange -> {
+          BranchRef ref = ref(exchange);
+          if (ref.attempt() > 2) {
+            participant.handle(exchange);
+            return;
+          }
+          if (ref.attempt() == 1) {
+            wallets.handle(ref, 40);
+          }
+          exchange.sendResponseHeaders(ref.attempt() == 1 ? 504 : secondStatus, -1);
+          exchange.close();
+        });
     Step.Work<String> pay =
         (call, order) -> {
           if (!(bank.call(call.branch(), new byte[0]) instanceof Verdict.Ok)) {
@@ -184,15 +183,14 @@ final class PivotWorkTest extends Running {
     var calls = new AtomicInteger();
     var participant = TxHttp.participant((ref, body) -> wallets.handle(ref, 40));
     var bank =
-        serve(
-            exchange -> {
-              if (calls.incrementAndGet() == 2) {
-                exchange.sendResponseHeaders(429, -1);
-                exchange.close();
-              } else {
-                participant.handle(exchange);
-              }
-            });
+        serve(exchange -> {
+          if (calls.incrementAndGet() == 2) {
+            exchange.sendResponseHeaders(429, -1);
+            exchange.close();
+          } else {
+            participant.handle(exchange);
+          }
+        });
     Step.Call<String> pay =
         (call, order) -> {
           Verdict paid = bank.call(call.branch(), new byte[0]);
@@ -214,13 +212,12 @@ final class PivotWorkTest extends Running {
     var mayRespond = new CompletableFuture<Void>();
     var bank =
         serve(
-            TxHttp.participant(
-                (ref, body) -> {
-                  Verdict booked = wallets.handle(ref, 40);
-                  hasBooked.complete(null);
-                  mayRespond.join();
-                  return booked;
-                }));
+            TxHttp.participant((ref, body) -> {
+              Verdict booked = wallets.handle(ref, 40);
+              hasBooked.complete(null);
+              mayRespond.join();
+              return booked;
+            }));
     Step.Call<String> pay =
         (call, order) -> {
           requireFunds(call);

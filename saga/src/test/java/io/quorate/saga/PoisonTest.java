@@ -53,11 +53,10 @@ class PoisonTest extends Running {
   /** Lets backoffs pass until the step is called again or parked. */
   private void awaitCall(int number) {
     await()
-        .until(
-            () -> {
-              now.updateAndGet(time -> time.plusSeconds(1));
-              return calls.get() == number || isParked();
-            });
+        .until(() -> {
+          now.updateAndGet(time -> time.plusSeconds(1));
+          return calls.get() == number || isParked();
+        });
   }
 
   private boolean isParked() {

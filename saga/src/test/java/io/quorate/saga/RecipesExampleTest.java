@@ -54,9 +54,8 @@ class RecipesExampleTest {
       SagaDefinition.named("shipment", 1, String.class)
           .unchecked()
           .then(pickup)
-          .onEnd(
-              (call, parent) ->
-                  sagas().signal(new TxId(parent), shipped, call.undoReason().isEmpty()))
+          .onEnd((call, parent) ->
+              sagas().signal(new TxId(parent), shipped, call.undoReason().isEmpty()))
           .build();
   Step.Work<String> startChild =
       (call, order) -> sagas().start(child, new TxId(call.tx() + "/shipment"), call.tx().value());

@@ -125,19 +125,16 @@ final class RecipesOnReplicasTest {
 
   private static void awaitRenewal(RecipeApplication app, int attempts) {
     await()
-        .untilAsserted(
-            () -> {
-              app.renewDue(app.renewal(1));
-              assertThat(app.sql("select attempt from subscriptions"))
-                  .containsExactly("" + attempts);
-            });
+        .untilAsserted(() -> {
+          app.renewDue(app.renewal(1));
+          assertThat(app.sql("select attempt from subscriptions")).containsExactly("" + attempts);
+        });
   }
 
   private static void awaitWait(Instance instance, TxId id, String step) {
     await()
-        .until(
-            () ->
-                instance.sagas.outcome(id).orElse(null) instanceof Outcome.Pending<?> pending
-                    && pending.waitingFor().contains(step));
+        .until(() ->
+            instance.sagas.outcome(id).orElse(null) instanceof Outcome.Pending<?> pending
+                && pending.waitingFor().contains(step));
   }
 }

@@ -35,11 +35,10 @@ final class RenamedOptionTest extends LongRunning {
     assertThat(waitsForDeliveryWith(renamed)).isFalse();
     sender().signal(ID, delivery, "parcel");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(List.of(owner(), sender()))
-                    .flatMap(replica -> replica.operator().setAside(null, 1))
-                    .anySatisfy(skipped -> assertThat(skipped.why()).contains("approval")));
+        .untilAsserted(() ->
+            assertThat(List.of(owner(), sender()))
+                .flatMap(replica -> replica.operator().setAside(null, 1))
+                .anySatisfy(skipped -> assertThat(skipped.why()).contains("approval")));
 
     restart(old, renamed);
     advance(Duration.ofMinutes(10));

@@ -40,11 +40,10 @@ class RenamedStepTest {
     for (LogRecord old : List.copyOf(saga.records().subList(1, saga.records().size()))) {
       List<SagaFact> facts =
           FactCodec.decode(old.body(), 0).stream()
-              .map(
-                  fact ->
-                      fact instanceof SagaFact.Migrated migrated
-                          ? migrated.keepingKeys(List.of())
-                          : fact)
+              .map(fact ->
+                  fact instanceof SagaFact.Migrated migrated
+                      ? migrated.keepingKeys(List.of())
+                      : fact)
               .toList();
       saga.records()
           .set(

@@ -181,9 +181,8 @@ abstract class ReplicaScenarios {
     var resolved =
         CompletableFuture.runAsync(() -> sender.resolve(id, RETRY), Thread::startVirtualThread);
     await()
-        .until(
-            () ->
-                replicas.query("select seq from tx_log where shard = ? and kind = 3").size() == 2);
+        .until(() ->
+            replicas.query("select seq from tx_log where shard = ? and kind = 3").size() == 2);
 
     receiver.sagas().close();
     Operator successor = replicas.start(broken).sagas().operator();
@@ -522,12 +521,11 @@ abstract class ReplicaScenarios {
       RuntimeConfig brief =
           CONFIG
               .withLease(Duration.ofSeconds(1))
-              .withObserver(
-                  event -> {
-                    if (event instanceof TxEvent.Ended) {
-                      struck.complete(false);
-                    }
-                  });
+              .withObserver(event -> {
+                if (event instanceof TxEvent.Ended) {
+                  struck.complete(false);
+                }
+              });
       Instance victim = run.start(brief, run.order(1, (call, item) -> hook.at("call", false)));
       victim.link().hook = hook;
       if (isDeclined) { // Begins with a claim instead of a start.

@@ -60,11 +60,10 @@ class ReplicasTest extends ReplicaScenarios {
 
       // The check of unfinished sagas, which runs once in the background, may come first.
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(List.copyOf(sent).reversed().stream().limit(21))
-                      .hasSize(21)
-                      .allMatch(DatabaseLink::isPoll));
+          .untilAsserted(() ->
+              assertThat(List.copyOf(sent).reversed().stream().limit(21))
+                  .hasSize(21)
+                  .allMatch(DatabaseLink::isPoll));
     }
   }
 
@@ -154,9 +153,8 @@ class ReplicasTest extends ReplicaScenarios {
               .runAsync(order, id, "lamp");
 
       await()
-          .until(
-              () ->
-                  !replicas.query("select tx from tx_head where shard = ? and held < 0").isEmpty());
+          .until(() ->
+              !replicas.query("select tx from tx_head where shard = ? and held < 0").isEmpty());
 
       assertThat(spans.getFinishedSpanItems()).extracting(SpanData::getName).contains("saga order");
     }

@@ -55,11 +55,10 @@ class ReplyTest extends LongRunning {
         setup,
         saga(
             1,
-            charge(
-                (c, input) -> {
-                  sender().reply(c.key(), RECEIPT);
-                  await().until(() -> calls.contains("pay"));
-                }),
+            charge((c, input) -> {
+              sender().reply(c.key(), RECEIPT);
+              await().until(() -> calls.contains("pay"));
+            }),
             pay));
 
     assertThat(awaitResult(charge)).contains("receipt");

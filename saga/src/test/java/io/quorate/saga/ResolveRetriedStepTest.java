@@ -243,9 +243,8 @@ final class ResolveRetriedStepTest extends Running {
 
   private static void awaitAttempts(SagaCoordinator sagas, int attempts) {
     await()
-        .until(
-            () ->
-                sagas.operator().show(ID).orElseThrow().standing().branches().getFirst().attempts()
-                    == attempts);
+        .until(() ->
+            sagas.operator().show(ID).orElseThrow().standing().branches().getFirst().attempts()
+                == attempts);
   }
 }

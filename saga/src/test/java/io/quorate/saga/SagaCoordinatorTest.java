@@ -180,13 +180,11 @@ class SagaCoordinatorTest {
       assertThat(sagas.run(saga, ID, ORDER)).isInstanceOf(Outcome.Done.class);
       List<LogRecord> history = sagas.operator().show(ID).orElseThrow().history();
       assertThat(history).extracting(LogRecord::kind).contains(LogRecord.Kind.RESOLVE);
-      assertThatThrownBy(
-              () ->
-                  sagas
-                      .operator()
-                      .resolve(
-                          new TxId("nobody"),
-                          new Resolution("x", Resolution.Action.RETRY, "ann", "?")))
+      assertThatThrownBy(() ->
+              sagas
+                  .operator()
+                  .resolve(
+                      new TxId("nobody"), new Resolution("x", Resolution.Action.RETRY, "ann", "?")))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("nobody is not known");
     }

@@ -146,11 +146,10 @@ final class ScriptedEngine {
   }
 
   void duringNextAppend(Action action) {
-    intercept(
-        write -> {
-          action.run();
-          write.run();
-        });
+    intercept(write -> {
+      action.run();
+      write.run();
+    });
   }
 
   void advance(Duration time) {

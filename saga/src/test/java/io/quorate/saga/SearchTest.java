@@ -117,11 +117,10 @@ class SearchTest {
           records.add(record(n, n % 23 == 0 ? LogRecord.Kind.END : LogRecord.Kind.PARK, end));
         }
         appends.add(
-            writers.submit(
-                () -> {
-                  log.append(epoch, records);
-                  return true;
-                }));
+            writers.submit(() -> {
+              log.append(epoch, records);
+              return true;
+            }));
       }
     }
     for (Future<?> append : appends) {

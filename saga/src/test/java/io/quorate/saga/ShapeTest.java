@@ -69,12 +69,8 @@ class ShapeTest {
 
   @Test
   void a_dependency_cycle_is_rejected() {
-    assertThatThrownBy(
-            () ->
-                shop.named("s")
-                    .step(shop.hold, shop.authorize)
-                    .step(shop.authorize, shop.hold)
-                    .build())
+    assertThatThrownBy(() ->
+            shop.named("s").step(shop.hold, shop.authorize).step(shop.authorize, shop.hold).build())
         .isInstanceOf(InvalidSagaException.class)
         .hasMessageContaining("[hold, authorize] wait for each other");
   }
@@ -159,13 +155,12 @@ class ShapeTest {
 
   @Test
   void a_lock_after_the_point_of_no_return_is_rejected() {
-    assertThatThrownBy(
-            () ->
-                shop.named("s")
-                    .then(shop.hold)
-                    .then(shop.capture.lock(o -> "money"))
-                    .then(shop.ship.lock(o -> "truck"))
-                    .build())
+    assertThatThrownBy(() ->
+            shop.named("s")
+                .then(shop.hold)
+                .then(shop.capture.lock(o -> "money"))
+                .then(shop.ship.lock(o -> "truck"))
+                .build())
         .isInstanceOf(InvalidSagaException.class)
         .hasMessageContaining("retriable step \"ship\" has a lock");
   }
@@ -173,12 +168,11 @@ class ShapeTest {
   @Test
   void a_nested_saga_with_a_second_pivot_is_refused() {
     SagaDefinition<Shop.Order> inner = shop.named("inner").then(shop.capture).build();
-    assertThatThrownBy(
-            () ->
-                shop.named("outer")
-                    .nested("a", inner, (c, o) -> o)
-                    .nested("b", inner, (c, o) -> o)
-                    .build())
+    assertThatThrownBy(() ->
+            shop.named("outer")
+                .nested("a", inner, (c, o) -> o)
+                .nested("b", inner, (c, o) -> o)
+                .build())
         .hasMessageContaining("pivots [a/capture, b/capture]");
   }
 }

@@ -163,11 +163,10 @@ class SharedAppendTest {
     void no_call_starts_before_the_shared_append_has_returned() throws Exception {
       startThreeOfSix();
       List<String> beforeReturn = new ArrayList<>();
-      engine.intercept(
-          write -> {
-            write.run();
-            beforeReturn.addAll(engine.inFlight());
-          });
+      engine.intercept(write -> {
+        write.run();
+        beforeReturn.addAll(engine.inFlight());
+      });
       engine.succeed("a:+line/0");
       assertThat(beforeReturn).containsExactly("a:+line/3");
       assertThat(engine.inFlight()).containsExactly("a:+line/3", "a:+line/4", "a:+line/5");
@@ -184,12 +183,11 @@ class SharedAppendTest {
     @Test
     void no_result_overtakes_a_cancellation() throws Exception {
       start(list(step("item").parallelism(3)), 6);
-      engine.duringNextAppend(
-          () -> {
-            engine.succeed("a:+line/1");
-            engine.cancel("a");
-            engine.succeed("a:+line/2");
-          });
+      engine.duringNextAppend(() -> {
+        engine.succeed("a:+line/1");
+        engine.cancel("a");
+        engine.succeed("a:+line/2");
+      });
       engine.succeed("a:+line/0");
       assertThat(engine.history("a").get(3).kind()).isEqualTo(LogRecord.Kind.DECIDE);
       assertThat(engine.started).contains("a:+line/4").doesNotContain("a:+line/5");
@@ -198,12 +196,11 @@ class SharedAppendTest {
     @Test
     void no_result_overtakes_a_refusal() throws Exception {
       start(list(step("item").parallelism(4)), 8);
-      engine.duringNextAppend(
-          () -> {
-            engine.succeed("a:+line/1");
-            engine.reply("a:+line/2", new Verdict.No("sold out"));
-            engine.succeed("a:+line/3");
-          });
+      engine.duringNextAppend(() -> {
+        engine.succeed("a:+line/1");
+        engine.reply("a:+line/2", new Verdict.No("sold out"));
+        engine.succeed("a:+line/3");
+      });
       engine.succeed("a:+line/0");
       assertThat(engine.history("a").get(3).kind()).isEqualTo(LogRecord.Kind.DECIDE);
       assertThat(engine.started).contains("a:+line/5").doesNotContain("a:+line/6");
@@ -212,11 +209,10 @@ class SharedAppendTest {
     @Test
     void a_decision_has_its_own_append() throws Exception {
       start(list(step("item").parallelism(4)).deadline(Duration.ofSeconds(1)), 4);
-      engine.duringNextAppend(
-          () -> {
-            engine.succeed("a:+line/1", "a:+line/2", "a:+line/3");
-            engine.advance(Duration.ofSeconds(1));
-          });
+      engine.duringNextAppend(() -> {
+        engine.succeed("a:+line/1", "a:+line/2", "a:+line/3");
+        engine.advance(Duration.ofSeconds(1));
+      });
       engine.succeed("a:+line/0");
       assertThat(engine.appends).containsExactly(1, 1, 1, 2);
       assertThat(engine.history("a").get(2).kind()).isEqualTo(LogRecord.Kind.DECIDE);
@@ -252,10 +248,9 @@ class SharedAppendTest {
     @Test
     void an_unavailable_log_starts_no_call_and_the_recovery_repeats_the_items() throws Exception {
       startThreeOfSix();
-      engine.intercept(
-          write -> {
-            throw new LogUnavailableException("injected");
-          });
+      engine.intercept(write -> {
+        throw new LogUnavailableException("injected");
+      });
       engine.succeed("a:+line/0");
       assertThat(engine.inFlight()).containsExactly("a:+line/3");
       assertThat(engine.history("a")).hasSize(2);
@@ -268,13 +263,12 @@ class SharedAppendTest {
     @ValueSource(booleans = {true, false})
     void an_append_in_doubt_is_read_back_and_written_once(boolean wasWritten) throws Exception {
       startThreeOfSix();
-      engine.intercept(
-          write -> {
-            if (wasWritten) {
-              write.run();
-            }
-            throw new IndeterminateException("injected", new IOException("connection reset"));
-          });
+      engine.intercept(write -> {
+        if (wasWritten) {
+          write.run();
+        }
+        throw new IndeterminateException("injected", new IOException("connection reset"));
+      });
       engine.succeed("a:+line/0");
       assertThat(engine.appends).isEqualTo(wasWritten ? List.of(1, 1, 2) : List.of(1, 1, 2, 2));
       assertThat(engine.history("a")).hasSize(4);
@@ -285,11 +279,10 @@ class SharedAppendTest {
     void an_append_that_arrives_after_its_read_back_is_not_written_twice() throws Exception {
       startThreeOfSix();
       List<ScriptedEngine.Action> late = new ArrayList<>();
-      engine.intercept(
-          write -> {
-            late.add(write);
-            throw new IndeterminateException("injected", new IOException("timeout"));
-          });
+      engine.intercept(write -> {
+        late.add(write);
+        throw new IndeterminateException("injected", new IOException("timeout"));
+      });
       engine.duringNextAppend(() -> late.getFirst().run());
       engine.succeed("a:+line/0");
       assertThat(engine.inFlight()).containsExactly("a:+line/3", "a:+line/4", "a:+line/5");

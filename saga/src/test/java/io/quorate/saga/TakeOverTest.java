@@ -73,12 +73,11 @@ class TakeOverTest {
             .withAcquireWait(Duration.ZERO)
             .withPollInterval(Duration.ofMillis(5));
     RuntimeConfig watched =
-        stable.withListener(
-            state -> {
-              if (state.status() == CoordinatorState.Status.STOPPED) {
-                stopped.countDown();
-              }
-            });
+        stable.withListener(state -> {
+          if (state.status() == CoordinatorState.Status.STOPPED) {
+            stopped.countDown();
+          }
+        });
     try (var log = log();
         var otherLog = log();
         var before = SagaCoordinator.open(log, watched, saga);

@@ -46,11 +46,10 @@ class CallLimitTest {
     AtomicInteger confirms = new AtomicInteger();
     var seats =
         Participant.named("seats", Codec.bytes(), Codec.bytes())
-            .calls(
-                (ref, seat) ->
-                    ref.phase() == Phase.CONFIRM && confirms.incrementAndGet() == 1
-                        ? new Verdict.Unknown("response lost")
-                        : new Verdict.Ok(seat))
+            .calls((ref, seat) ->
+                ref.phase() == Phase.CONFIRM && confirms.incrementAndGet() == 1
+                    ? new Verdict.Unknown("response lost")
+                    : new Verdict.Ok(seat))
             .external(
                 ExternalApi.defaults().withOwnClient(true).withKeyLifetime(Duration.ofDays(1)))
             .atMost(1);
@@ -87,13 +86,12 @@ class CallLimitTest {
     BlockingQueue<String> tried = new LinkedBlockingQueue<>();
     var seats =
         Participant.named("seats", salted, salted)
-            .calls(
-                (ref, seat) -> {
-                  if (ref.phase() == Phase.TRY && tried.add(seat) && seat.equals("slow")) {
-                    new CountDownLatch(1).await();
-                  }
-                  return new Verdict.Ok(salted.encode(seat));
-                })
+            .calls((ref, seat) -> {
+              if (ref.phase() == Phase.TRY && tried.add(seat) && seat.equals("slow")) {
+                new CountDownLatch(1).await();
+              }
+              return new Verdict.Ok(salted.encode(seat));
+            })
             .atMost(1)
             .on(new Terms(LONG, Retry.never(), Retry.forever()));
     try (var log = FileTransactionLog.open(directory);

@@ -65,13 +65,12 @@ final class CallbackFailureTest {
   @ParameterizedTest
   @EnumSource(Thrown.class)
   void only_the_failed_call_is_retried(Thrown kind) throws Exception {
-    car.beforeEachCall(
-        call -> {
-          if (call.branch().attempt() == 1) {
-            throw kind.raise();
-          }
-          return null;
-        });
+    car.beforeEachCall(call -> {
+      if (call.branch().attempt() == 1) {
+        throw kind.raise();
+      }
+      return null;
+    });
     try (var tcc = TccCoordinator.open(log, hotel.participant(), car.participant())) {
       assertThat(tcc.run(TX, LONG, hotel.with("room"), car.with("van")))
           .isInstanceOf(Outcome.Done.class);

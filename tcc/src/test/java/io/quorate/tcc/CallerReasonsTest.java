@@ -61,10 +61,9 @@ final class CallerReasonsTest {
   @Test
   void an_exception_from_the_work_is_reported_by_its_class() throws Exception {
     Outcome<?> outcome =
-        run(
-            tx -> {
-              throw new SQLException(ERROR);
-            });
+        run(tx -> {
+          throw new SQLException(ERROR);
+        });
 
     assertOnlyOperatorsSeeTheError(outcome, "cancelled: java.sql.SQLException");
   }
@@ -74,15 +73,13 @@ final class CallerReasonsTest {
     List<Refusal> caught = new ArrayList<>();
 
     Outcome<?> outcome =
-        run(
-            tx -> {
-              for (String name : List.of("single", "double")) {
-                caught.add(
-                    catchThrowableOfType(
-                        Refusal.class, () -> tx.reserve(hotel.with("room").as(name))));
-              }
-              return 0L;
-            });
+        run(tx -> {
+          for (String name : List.of("single", "double")) {
+            caught.add(
+                catchThrowableOfType(Refusal.class, () -> tx.reserve(hotel.with("room").as(name))));
+          }
+          return 0L;
+        });
 
     assertOnlyOperatorsSeeTheError(outcome, "single has no known outcome after 3 attempts");
     assertThat(caught.getFirst().reason()).isEqualTo("single has no known outcome");

@@ -78,15 +78,14 @@ class DeadlineRaceTest {
         CompletableFuture<Outcome<TccResults>> each =
             tcc.runAsync(new TxId("race/" + race), timeout, flights.with(race), trains.with(race));
         var unused =
-            each.whenComplete(
-                (outcome, failed) -> {
-                  reported.set(
-                      at,
-                      outcome instanceof Outcome.Done
-                          ? Places.TAKEN
-                          : outcome instanceof Outcome.Undone ? Places.CANCELLED : -1);
-                  permits.release();
-                });
+            each.whenComplete((outcome, failed) -> {
+              reported.set(
+                  at,
+                  outcome instanceof Outcome.Done
+                      ? Places.TAKEN
+                      : outcome instanceof Outcome.Undone ? Places.CANCELLED : -1);
+              permits.release();
+            });
       }
       permits.acquire(CONCURRENCY);
     }

@@ -71,11 +71,10 @@ final class DroppedVerdictTest {
   }
 
   private Participant<String, String> dropping() {
-    return wallet(
-        (ref, order) -> {
-          var unused = atBarrier(ref);
-          return OK;
-        });
+    return wallet((ref, order) -> {
+      var unused = atBarrier(ref);
+      return OK;
+    });
   }
 
   /** Reserves at the wallet and then at the hotel. */
@@ -148,20 +147,19 @@ final class DroppedVerdictTest {
       throws Exception {
     Bank other = H2Banks.open("points");
     var wallet =
-        wallet(
-            (ref, order) -> {
-              Verdict first = atBarrier(ref);
-              Verdict second =
-                  other
-                      .barrier()
-                      .execute(
-                          other.dataSource(),
-                          ref,
-                          connection -> {
-                            throw new Refusal("no points");
-                          });
-              return ref.phase() == Phase.TRY ? second : first;
-            });
+        wallet((ref, order) -> {
+          Verdict first = atBarrier(ref);
+          Verdict second =
+              other
+                  .barrier()
+                  .execute(
+                      other.dataSource(),
+                      ref,
+                      connection -> {
+                        throw new Refusal("no points");
+                      });
+          return ref.phase() == Phase.TRY ? second : first;
+        });
 
     assertThat(run(wallet)).isEqualTo(new Outcome.Undone<>(ID, "wallet refused: no points"));
     assertThat(applied).containsExactly(Phase.TRY, Phase.CANCEL);
@@ -184,13 +182,12 @@ final class DroppedVerdictTest {
     URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/wallet");
     try (var service = HttpParticipant.builder(base).build()) {
       var wallet =
-          wallet(
-              (ref, order) -> {
-                if (ref.phase() == phase) {
-                  var unused = service.call(ref, new byte[0]);
-                }
-                return OK;
-              });
+          wallet((ref, order) -> {
+            if (ref.phase() == phase) {
+              var unused = service.call(ref, new byte[0]);
+            }
+            return OK;
+          });
       if (phase == Phase.CANCEL) {
         hotel.refuses(new Refusal("full"));
       }

@@ -40,14 +40,13 @@ final class FailingBranchTest {
 
   private Participant<String, String> stock(boolean holds) {
     return Participant.named("stock", String.class, String.class)
-        .calls(
-            (ref, item) -> {
-              if (ref.phase() == Phase.TRY) {
-                return holds ? new Verdict.Ok(new byte[0]) : new Verdict.Unknown("timeout");
-              }
-              repeated.countDown();
-              throw new IllegalStateException("no such article");
-            })
+        .calls((ref, item) -> {
+          if (ref.phase() == Phase.TRY) {
+            return holds ? new Verdict.Ok(new byte[0]) : new Verdict.Unknown("timeout");
+          }
+          repeated.countDown();
+          throw new IllegalStateException("no such article");
+        })
         .on(new Terms(TIMEOUT, Retry.never(), Retry.forever()))
         .asking();
   }
@@ -67,9 +66,8 @@ final class FailingBranchTest {
       var first = tcc.runAsync(ID, TIMEOUT, stock.with("sofa"));
       repeated.await();
 
-      assertThatThrownBy(
-              () ->
-                  tcc.operator().resolve(ID, new Resolution("stock", wrong, "operator", "by hand")))
+      assertThatThrownBy(() ->
+              tcc.operator().resolve(ID, new Resolution("stock", wrong, "operator", "by hand")))
           .isInstanceOf(ResolutionRefusedException.class);
       tcc.operator().resolve(ID, new Resolution("stock", right, "operator", "by hand"));
 
@@ -87,17 +85,16 @@ final class FailingBranchTest {
     var sold = new AtomicInteger();
     var stock =
         Participant.named("stock", String.class, String.class)
-            .calls(
-                (ref, item) -> {
-                  if (ref.phase() == Phase.CONFIRM) {
-                    repeated.countDown();
-                    if (isBroken.get()) {
-                      throw new IllegalStateException("no such article");
-                    }
-                    sold.incrementAndGet();
-                  }
-                  return new Verdict.Ok(new byte[0]);
-                });
+            .calls((ref, item) -> {
+              if (ref.phase() == Phase.CONFIRM) {
+                repeated.countDown();
+                if (isBroken.get()) {
+                  throw new IllegalStateException("no such article");
+                }
+                sold.incrementAndGet();
+              }
+              return new Verdict.Ok(new byte[0]);
+            });
     try (var log = open()) {
       try (var tcc = TccCoordinator.open(log, stock)) {
         tcc.runAsync(ID, TIMEOUT, stock.with("sofa"));

@@ -69,15 +69,14 @@ class InteractiveTest {
   @Test
   void returning_confirms_sequential_and_concurrent_reservations() throws Exception {
     Outcome<Long> outcome =
-        run(
-            tx -> {
-              long sum = tx.reserve(flights.participant(), "LIS");
-              Reservation<Long> night = hotels.with("Avenida");
-              Reservation<Long> car = cars.with("small");
-              TccResults both = tx.reserveAll(night, car);
-              CompletableFuture<Long> more = tx.reserveAsync(cars.with("large").as("second"));
-              return sum + both.of(night) + both.of(car) + more.join();
-            });
+        run(tx -> {
+          long sum = tx.reserve(flights.participant(), "LIS");
+          Reservation<Long> night = hotels.with("Avenida");
+          Reservation<Long> car = cars.with("small");
+          TccResults both = tx.reserveAll(night, car);
+          CompletableFuture<Long> more = tx.reserveAsync(cars.with("large").as("second"));
+          return sum + both.of(night) + both.of(car) + more.join();
+        });
     assertThat(outcome).isEqualTo(new Outcome.Done<>(TRIP, 350L));
     assertThat(cars.confirmed()).containsExactly("trip/1#cars", "trip/1#second");
     assertThat(log.read(TRIP))
@@ -92,23 +91,21 @@ class InteractiveTest {
   @Test
   void throwing_cancels_the_reservations() throws Exception {
     Outcome<Long> outcome =
-        run(
-            tx -> {
-              tx.reserve(flights.participant(), "LIS");
-              throw new IOException("out of paper");
-            });
+        run(tx -> {
+          tx.reserve(flights.participant(), "LIS");
+          throw new IOException("out of paper");
+        });
     assertThat(outcome).isEqualTo(new Outcome.Undone<>(TRIP, "cancelled: java.io.IOException"));
     assertThat(flights.cancelled()).containsExactly("trip/1#flights");
-    assertThatThrownBy(
-            () ->
-                tcc.run(
-                    new TxId("trip/2"),
-                    LONG,
-                    Codec.longs(),
-                    tx -> {
-                      tx.reserve(flights.participant(), "LIS");
-                      throw new StackOverflowError("deep");
-                    }))
+    assertThatThrownBy(() ->
+            tcc.run(
+                new TxId("trip/2"),
+                LONG,
+                Codec.longs(),
+                tx -> {
+                  tx.reserve(flights.participant(), "LIS");
+                  throw new StackOverflowError("deep");
+                }))
         .isInstanceOf(StackOverflowError.class);
     assertThat(tcc.runAsync(new TxId("trip/3"), LONG, hotels.with("x")).get())
         .isInstanceOf(Outcome.Done.class);
@@ -119,16 +116,15 @@ class InteractiveTest {
     hotels.refuses(new Refusal("full"));
     AtomicReference<String> refusalReason = new AtomicReference<>();
     Outcome<Long> outcome =
-        run(
-            tx -> {
-              tx.reserve(flights.participant(), "LIS");
-              try {
-                return tx.reserve(hotels.participant(), "Avenida");
-              } catch (Refusal refusal) {
-                refusalReason.set(refusal.reason());
-                return 7L;
-              }
-            });
+        run(tx -> {
+          tx.reserve(flights.participant(), "LIS");
+          try {
+            return tx.reserve(hotels.participant(), "Avenida");
+          } catch (Refusal refusal) {
+            refusalReason.set(refusal.reason());
+            return 7L;
+          }
+        });
     assertThat(refusalReason).hasValue("hotels refused: full");
     assertThat(outcome).isEqualTo(new Outcome.Undone<>(TRIP, "hotels refused: full"));
     assertNothingHeld();
@@ -137,26 +133,24 @@ class InteractiveTest {
   @Test
   void a_failed_scope_cancels_only_its_own_reservations() throws Exception {
     Outcome<Long> outcome =
-        run(
-            tx -> {
-              long sum = tx.reserve(flights.participant(), "LIS");
-              try {
-                Long room =
-                    tx.scope(
-                        "first-choice",
-                        part -> {
-                          part.reserve(hotels.participant(), "Avenida");
-                          part.scope("deep", deep -> deep.reserve(cars.participant(), "small"));
-                          throw new Refusal("no room with a view");
-                        });
-                sum += room;
-              } catch (Refusal noView) {
-                Long room =
-                    tx.scope("second-choice", p -> p.reserve(hotels.participant(), "Pensao"));
-                sum += room;
-              }
-              return sum;
-            });
+        run(tx -> {
+          long sum = tx.reserve(flights.participant(), "LIS");
+          try {
+            Long room =
+                tx.scope(
+                    "first-choice",
+                    part -> {
+                      part.reserve(hotels.participant(), "Avenida");
+                      part.scope("deep", deep -> deep.reserve(cars.participant(), "small"));
+                      throw new Refusal("no room with a view");
+                    });
+            sum += room;
+          } catch (Refusal noView) {
+            Long room = tx.scope("second-choice", p -> p.reserve(hotels.participant(), "Pensao"));
+            sum += room;
+          }
+          return sum;
+        });
     assertThat(outcome).isEqualTo(new Outcome.Done<>(TRIP, 290L));
     assertThat(hotels.confirmed()).containsExactly("trip/1#second-choice/hotels");
     assertThat(hotels.cancelled()).containsExactly("trip/1#first-choice/hotels");
@@ -168,26 +162,23 @@ class InteractiveTest {
   void cancelling_the_transaction_also_cancels_a_running_scope() throws Exception {
     CountDownLatch tryStarted = new CountDownLatch(1);
     CountDownLatch resumeTry = new CountDownLatch(1);
-    cars.beforeEachCall(
-        call -> {
-          tryStarted.countDown();
-          TccCoordinatorTest.await(resumeTry);
-          return call.branch().phase() == Phase.TRY ? new IOException("lost") : null;
-        });
+    cars.beforeEachCall(call -> {
+      tryStarted.countDown();
+      TccCoordinatorTest.await(resumeTry);
+      return call.branch().phase() == Phase.TRY ? new IOException("lost") : null;
+    });
     CompletableFuture<Outcome<Long>> result = new CompletableFuture<>();
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            result.complete(
-                run(
-                    tx -> {
-                      tx.reserve(flights.participant(), "LIS");
-                      return tx.scope("part", part -> part.reserve(cars.participant(), "small"));
-                    }));
-          } catch (Exception failed) {
-            result.completeExceptionally(failed);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        result.complete(
+            run(tx -> {
+              tx.reserve(flights.participant(), "LIS");
+              return tx.scope("part", part -> part.reserve(cars.participant(), "small"));
+            }));
+      } catch (Exception failed) {
+        result.completeExceptionally(failed);
+      }
+    });
     tryStarted.await();
     tcc.cancel(TRIP, "the parent changed its mind").get();
     resumeTry.countDown();
@@ -200,13 +191,12 @@ class InteractiveTest {
   @Test
   void a_timeout_cancels_existing_reservations_and_refuses_new_ones() throws Exception {
     CountDownLatch cancelled = new CountDownLatch(1);
-    flights.beforeEachCall(
-        call -> {
-          if (call.branch().phase() == Phase.CANCEL) {
-            cancelled.countDown();
-          }
-          return null;
-        });
+    flights.beforeEachCall(call -> {
+      if (call.branch().phase() == Phase.CANCEL) {
+        cancelled.countDown();
+      }
+      return null;
+    });
     // The clock stands still until the first reservation is held.
     Instant start = log.now();
     Duration timeout = Duration.ofMillis(200);
@@ -257,34 +247,31 @@ class InteractiveTest {
   }
 
   private void start(TccWork<Long> work, CompletableFuture<Outcome<Long>> result) {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            result.complete(run(work));
-          } catch (Exception failed) {
-            result.completeExceptionally(failed);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        result.complete(run(work));
+      } catch (Exception failed) {
+        result.completeExceptionally(failed);
+      }
+    });
   }
 
   @Test
   void an_interrupt_cancels_the_transaction_and_is_preserved() throws Exception {
     CountDownLatch returned = new CountDownLatch(1);
     // The transaction cannot end before the interrupted caller has returned.
-    flights.beforeEachCall(
-        call -> {
-          if (call.branch().phase() != Phase.TRY) {
-            TccCoordinatorTest.await(returned);
-          }
-          return null;
-        });
+    flights.beforeEachCall(call -> {
+      if (call.branch().phase() != Phase.TRY) {
+        TccCoordinatorTest.await(returned);
+      }
+      return null;
+    });
     Outcome<Long> outcome =
-        run(
-            tx -> {
-              tx.reserve(flights.participant(), "LIS");
-              Thread.currentThread().interrupt();
-              return tx.reserve(hotels.participant(), "Avenida");
-            });
+        run(tx -> {
+          tx.reserve(flights.participant(), "LIS");
+          Thread.currentThread().interrupt();
+          return tx.reserve(hotels.participant(), "Avenida");
+        });
     returned.countDown();
     assertThat(Thread.interrupted()).isTrue();
     assertThat(outcome).isInstanceOf(Outcome.Pending.class);
@@ -295,17 +282,16 @@ class InteractiveTest {
   @Test
   void an_invalid_branch_name_is_rejected_without_failing_the_transaction() throws Exception {
     Outcome<Long> outcome =
-        run(
-            tx -> {
-              tx.reserve(flights.participant(), "LIS");
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> tx.reserve(flights.participant(), "OPO"))
-                  .withMessageContaining("branch: flights twice");
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> tx.scope("x".repeat(60), part -> part.reserve(cars.with("a"))))
-                  .withMessageContaining("expected: 1..64");
-              return 1L;
-            });
+        run(tx -> {
+          tx.reserve(flights.participant(), "LIS");
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> tx.reserve(flights.participant(), "OPO"))
+              .withMessageContaining("branch: flights twice");
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> tx.scope("x".repeat(60), part -> part.reserve(cars.with("a"))))
+              .withMessageContaining("expected: 1..64");
+          return 1L;
+        });
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
     assertThat(flights.calls()).containsExactly(Phase.TRY, Phase.CONFIRM);
   }
@@ -313,12 +299,11 @@ class InteractiveTest {
   @Test
   void closing_the_coordinator_ends_the_wait_for_a_reservation() throws Exception {
     CountDownLatch tryStarted = new CountDownLatch(1);
-    flights.beforeEachCall(
-        call -> {
-          tryStarted.countDown();
-          TccCoordinatorTest.await(new CountDownLatch(1));
-          return null;
-        });
+    flights.beforeEachCall(call -> {
+      tryStarted.countDown();
+      TccCoordinatorTest.await(new CountDownLatch(1));
+      return null;
+    });
     CompletableFuture<Outcome<Long>> result = new CompletableFuture<>();
     start(tx -> tx.reserve(flights.participant(), "LIS"), result);
     tryStarted.await();

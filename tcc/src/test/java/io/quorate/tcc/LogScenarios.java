@@ -40,27 +40,25 @@ abstract class LogScenarios {
         flights.participant().on(io.quorate.core.tx.commitment.Terms.defaults());
     CountDownLatch decided = new CountDownLatch(1);
     CountDownLatch tryStarted = new CountDownLatch(1);
-    flights.beforeEachCall(
-        call -> {
-          if (call.branch().phase() == Phase.CONFIRM) {
-            decided.countDown();
-            return new IOException("away");
-          }
-          return null;
-        });
+    flights.beforeEachCall(call -> {
+      if (call.branch().phase() == Phase.CONFIRM) {
+        decided.countDown();
+        return new IOException("away");
+      }
+      return null;
+    });
     try (var log = openLog();
         var first = TccCoordinator.open(log, config, unreliable, hotels.participant())) {
       var unused = first.runAsync(DECIDED, LONG, unreliable.with("LIS"), hotels.with("Avenida"));
       decided.await();
-      hotels.beforeEachCall(
-          call -> {
-            // Block only the undecided transaction: the other one's confirm may still arrive here.
-            if (call.tx().equals(OPEN)) {
-              tryStarted.countDown();
-              TccCoordinatorTest.await(new CountDownLatch(1));
-            }
-            return null;
-          });
+      hotels.beforeEachCall(call -> {
+        // Block only the undecided transaction: the other one's confirm may still arrive here.
+        if (call.tx().equals(OPEN)) {
+          tryStarted.countDown();
+          TccCoordinatorTest.await(new CountDownLatch(1));
+        }
+        return null;
+      });
       var unusedToo = first.runAsync(OPEN, LONG, unreliable.with("LIS"), hotels.with("Avenida"));
       tryStarted.await();
     }
@@ -86,14 +84,13 @@ abstract class LogScenarios {
     FakeResource flights = FakeResource.named("flights", 200);
     FakeResource hotels = FakeResource.named("hotels", 90);
     CountDownLatch decided = new CountDownLatch(1);
-    flights.beforeEachCall(
-        call -> {
-          if (call.branch().phase() == Phase.CONFIRM) {
-            decided.countDown();
-            TccCoordinatorTest.await(new CountDownLatch(1));
-          }
-          return null;
-        });
+    flights.beforeEachCall(call -> {
+      if (call.branch().phase() == Phase.CONFIRM) {
+        decided.countDown();
+        TccCoordinatorTest.await(new CountDownLatch(1));
+      }
+      return null;
+    });
     TccConfig config =
         TccConfig.defaults().withRuntime(RuntimeConfig.defaults().withCloseWait(Duration.ZERO));
     try (var log = openLog();

@@ -65,13 +65,12 @@ final class PostgresContainerTest {
         for (int i = 0; i < TRANSFERS; i++) {
           int transfer = i;
           var unused =
-              callers.submit(
-                  () ->
-                      tcc.run(
-                          id(transfer),
-                          Duration.ofMinutes(4),
-                          accounts.with(Move.from("ann", CENTS)),
-                          slow.with(transfer)));
+              callers.submit(() ->
+                  tcc.run(
+                      id(transfer),
+                      Duration.ofMinutes(4),
+                      accounts.with(Move.from("ann", CENTS)),
+                      slow.with(transfer)));
         }
         await()
             .pollInterval(Duration.ofMillis(10))

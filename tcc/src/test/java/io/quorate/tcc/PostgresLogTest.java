@@ -47,24 +47,22 @@ class PostgresLogTest extends LogScenarios {
     CountDownLatch paused = new CountDownLatch(1);
     Participant<Move, String> slowB =
         Participant.named("bank-b", Move.class, String.class)
-            .calls(
-                (ref, move) -> {
-                  tryStarted.countDown();
-                  TccCoordinatorTest.await(paused);
-                  return b.participant()
-                      .handler()
-                      .handle(ref, io.quorate.core.tx.codec.Codec.of(Move.class).encode(move));
-                });
+            .calls((ref, move) -> {
+              tryStarted.countDown();
+              TccCoordinatorTest.await(paused);
+              return b.participant()
+                  .handler()
+                  .handle(ref, io.quorate.core.tx.codec.Codec.of(Move.class).encode(move));
+            });
     CompletableFuture<CoordinatorState> stopped = new CompletableFuture<>();
     RuntimeConfig stable =
         RuntimeConfig.defaults().withOwner("bank").withPollInterval(Duration.ofMillis(5));
     RuntimeConfig watched =
-        stable.withListener(
-            state -> {
-              if (state.status() == CoordinatorState.Status.STOPPED) {
-                stopped.complete(state);
-              }
-            });
+        stable.withListener(state -> {
+          if (state.status() == CoordinatorState.Status.STOPPED) {
+            stopped.complete(state);
+          }
+        });
     TxId id = new TxId("transfer/1");
     var debit = a.participant().with(Move.from("alice", 300));
     Move credit = Move.to("bob", 300);

@@ -47,15 +47,14 @@ class RecoveryBacklogTest {
       throws Exception {
     var log = SimTransactionLog.on(InstantSource.system());
     CountDownLatch decided = new CountDownLatch(IN_DOUBT);
-    flights.beforeEachCall(
-        call -> {
-          if (call.branch().phase() == Phase.CONFIRM) {
-            decided.countDown();
-            TccCoordinatorTest.await(new CountDownLatch(1));
-            return new IOException("interrupted");
-          }
-          return null;
-        });
+    flights.beforeEachCall(call -> {
+      if (call.branch().phase() == Phase.CONFIRM) {
+        decided.countDown();
+        TccCoordinatorTest.await(new CountDownLatch(1));
+        return new IOException("interrupted");
+      }
+      return null;
+    });
     try (var first = TccCoordinator.open(log, config(), retrying)) {
       for (int i = 0; i < IN_DOUBT; i++) {
         var unused = first.runAsync(new TxId("trip/" + i), LONG, retrying.with("LIS"));
@@ -64,17 +63,16 @@ class RecoveryBacklogTest {
     }
     TxId poisoned = new TxId("trip/0");
     AtomicBoolean hasFailed = new AtomicBoolean();
-    flights.beforeEachCall(
-        call -> {
-          if (call.tx().equals(poisoned) && hasFailed.getAndSet(true)) {
-            // A retry holds no recovery slot, so it does not count against the limit.
-            return new IOException("never");
-          }
-          peakInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
-          Thread.onSpinWait();
-          inFlight.decrementAndGet();
-          return call.tx().equals(poisoned) ? new IOException("never") : null;
-        });
+    flights.beforeEachCall(call -> {
+      if (call.tx().equals(poisoned) && hasFailed.getAndSet(true)) {
+        // A retry holds no recovery slot, so it does not count against the limit.
+        return new IOException("never");
+      }
+      peakInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
+      Thread.onSpinWait();
+      inFlight.decrementAndGet();
+      return call.tx().equals(poisoned) ? new IOException("never") : null;
+    });
     try (var next = log.openAnother();
         var second = TccCoordinator.open(next, config(), retrying)) {
       for (int i = 1; i < IN_DOUBT; i++) {

@@ -27,10 +27,9 @@ final class RefusedStartTest {
     var log = SimTransactionLog.on(InstantSource.system());
 
     try (var tcc = TccCoordinator.open(log, hotel.participant())) {
-      tcc.checkCallersWith(
-          id -> {
-            throw refusal;
-          });
+      tcc.checkCallersWith(id -> {
+        throw refusal;
+      });
       List<ThrowingCallable> starts =
           List.of(
               () -> tcc.run(ID, LONG, hotel.with("room")),

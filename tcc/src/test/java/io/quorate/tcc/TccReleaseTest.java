@@ -49,15 +49,14 @@ class TccReleaseTest {
   void a_transaction_with_unreadable_payloads_is_skipped_until_the_upgrade_is_reverted()
       throws Exception {
     CountDownLatch confirming = new CountDownLatch(1);
-    flights.beforeEachCall(
-        call -> {
-          if (call.branch().phase() != Phase.CONFIRM) {
-            return null;
-          }
-          confirming.countDown();
-          TccCoordinatorTest.await(new CountDownLatch(1));
-          return new InterruptedException();
-        });
+    flights.beforeEachCall(call -> {
+      if (call.branch().phase() != Phase.CONFIRM) {
+        return null;
+      }
+      confirming.countDown();
+      TccCoordinatorTest.await(new CountDownLatch(1));
+      return new InterruptedException();
+    });
     try (var tcc = TccCoordinator.open(log, NO_CLOSE_WAIT, flights.participant())) {
       var unused = tcc.runAsync(TRIP, LONG, flights.with("LIS"));
       confirming.await();

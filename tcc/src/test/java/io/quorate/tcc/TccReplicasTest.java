@@ -72,19 +72,18 @@ class TccReplicasTest {
   /** Closes the first replica during a call of this phase. */
   private void stopFirstAt(Phase stuck) throws InterruptedException {
     CountDownLatch reached = new CountDownLatch(1);
-    hotel.beforeEachCall(
-        call -> {
-          if (call.branch().phase() != stuck || reached.getCount() == 0) {
-            return null;
-          }
-          reached.countDown();
-          try {
-            new CountDownLatch(1).await();
-            return null;
-          } catch (InterruptedException closing) {
-            return closing;
-          }
-        });
+    hotel.beforeEachCall(call -> {
+      if (call.branch().phase() != stuck || reached.getCount() == 0) {
+        return null;
+      }
+      reached.countDown();
+      try {
+        new CountDownLatch(1).await();
+        return null;
+      } catch (InterruptedException closing) {
+        return closing;
+      }
+    });
     var unused = first.runAsync(ID, LONG, hotel.with("room"));
     reached.await();
 
@@ -193,16 +192,14 @@ class TccReplicasTest {
       statement.execute("update tx_epoch set number = number - 1");
     }
     await()
-        .until(
-            () ->
-                first.epoch().number() > highest
-                    && first.state().status() == CoordinatorState.Status.RUNNING);
+        .until(() ->
+            first.epoch().number() > highest
+                && first.state().status() == CoordinatorState.Status.RUNNING);
     List<Long> tokens = new CopyOnWriteArrayList<>();
-    hotel.beforeEachCall(
-        call -> {
-          tokens.add(call.branch().epoch().number());
-          return null;
-        });
+    hotel.beforeEachCall(call -> {
+      tokens.add(call.branch().epoch().number());
+      return null;
+    });
 
     assertThat(first.run(ID, LONG, hotel.with("room"))).isInstanceOf(Outcome.Done.class);
 

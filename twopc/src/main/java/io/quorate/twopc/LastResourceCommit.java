@@ -127,9 +127,8 @@ final class LastResourceCommit {
     CompletableFuture<Outcome<TxId>> outcome =
         finishPrepared(strategies, tx, prepared, at, verdict);
     if (outcome == null) {
-      tx.setOutcomeLookup(
-          () ->
-              finishPrepared(strategies, tx, prepared, at, commitResult(tx.id(), branch)) != null);
+      tx.setOutcomeLookup(() ->
+          finishPrepared(strategies, tx, prepared, at, commitResult(tx.id(), branch)) != null);
       return completedFuture(
           new Outcome.Pending<>(
               tx.id(), Outcome.Direction.UNDECIDED, List.of(lastResource.name())));

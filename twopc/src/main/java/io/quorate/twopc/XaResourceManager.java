@@ -35,12 +35,11 @@ interface XaResourceManager extends ResourceManager {
   /** Commits or rolls back a branch that may belong to another resource. */
   default Finished findAndFinish(BranchId id, boolean commit, int attempt) {
     try {
-      return withResource(
-          resource -> {
-            Xid listed = XaErrors.find(resource, id);
-            Verdict verdict = XaErrors.finish(resource, id, listed, commit, attempt);
-            return new Finished(verdict, listed != null);
-          });
+      return withResource(resource -> {
+        Xid listed = XaErrors.find(resource, id);
+        Verdict verdict = XaErrors.finish(resource, id, listed, commit, attempt);
+        return new Finished(verdict, listed != null);
+      });
     } catch (Throwable unreachable) {
       return new Finished(new Verdict.Unknown(String.valueOf(unreachable.getMessage())), false);
     }
@@ -63,15 +62,14 @@ interface XaResourceManager extends ResourceManager {
 
   @Override
   default List<Prepared> prepared() throws SQLException {
-    return withResource(
-        resource -> {
-          List<Prepared> found = new ArrayList<>();
-          for (Xid xid : XaErrors.prepared(resource)) {
-            @Nullable BranchId id = BranchId.of(xid);
-            found.add(new Prepared(id == null ? text(xid) : id.gid(), id, null));
-          }
-          return found;
-        });
+    return withResource(resource -> {
+      List<Prepared> found = new ArrayList<>();
+      for (Xid xid : XaErrors.prepared(resource)) {
+        @Nullable BranchId id = BranchId.of(xid);
+        found.add(new Prepared(id == null ? text(xid) : id.gid(), id, null));
+      }
+      return found;
+    });
   }
 
   /** Formats an Xid as its format ID, global ID and branch qualifier, all in hexadecimal. */

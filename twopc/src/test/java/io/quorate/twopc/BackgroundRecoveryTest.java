@@ -35,11 +35,10 @@ final class BackgroundRecoveryTest {
   void a_transaction_expires_while_recovery_hangs() throws Exception {
     CountDownLatch hanging = new CountDownLatch(1);
     CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-    first.watch(
-        sql -> {
-          hanging.countDown();
-          resumed.join();
-        });
+    first.watch(sql -> {
+      hanging.countDown();
+      resumed.join();
+    });
     banks.coordinator.startLoops();
     hanging.await();
 
@@ -55,10 +54,9 @@ final class BackgroundRecoveryTest {
   void an_error_in_one_database_does_not_skip_the_next() throws Exception {
     String gid = new BranchId(new TxId("bank.0.background"), "b").gid();
     Sql.execute(banks.b, "begin; update account set cents = 0; prepare transaction '" + gid + "'");
-    first.watch(
-        sql -> {
-          throw Thrown.ERROR.raise();
-        });
+    first.watch(sql -> {
+      throw Thrown.ERROR.raise();
+    });
 
     banks.sweep();
 

@@ -49,11 +49,10 @@ class CallTimeoutTest {
       long before = banks.cents(banks.a);
 
       Outcome<String> outcome =
-          banks.coordinator.run(
-              tx -> {
-                Sql.execute(tx.connection(banks.atB), "insert into seat values (1)");
-                return banks.work(tx, 5);
-              });
+          banks.coordinator.run(tx -> {
+            Sql.execute(tx.connection(banks.atB), "insert into seat values (1)");
+            return banks.work(tx, 5);
+          });
       rival.commit();
 
       assertThat(outcome).isInstanceOf(Outcome.Undone.class);
@@ -63,11 +62,10 @@ class CallTimeoutTest {
       } else {
         // On a slow disk the healthy prepare times out too, and may complete after its rollback.
         await()
-            .until(
-                () -> {
-                  banks.sweep();
-                  return banks.prepared() == 0;
-                });
+            .until(() -> {
+              banks.sweep();
+              return banks.prepared() == 0;
+            });
       }
     }
   }

@@ -27,27 +27,25 @@ class ClosingTest {
     CountDownLatch scanStarted = new CountDownLatch(1);
     CountDownLatch resumeScan = new CountDownLatch(1);
     List<String> ends = new CopyOnWriteArrayList<>();
-    a.watch(
-        sql -> {
-          if (sql.contains("gid, prepared")) {
-            scanStarted.countDown();
-            try {
-              resumeScan.await();
-            } catch (InterruptedException e) {
-              throw new AssertionError(e);
-            }
-            ends.add("swept");
-          }
-        });
+    a.watch(sql -> {
+      if (sql.contains("gid, prepared")) {
+        scanStarted.countDown();
+        try {
+          resumeScan.await();
+        } catch (InterruptedException e) {
+          throw new AssertionError(e);
+        }
+        ends.add("swept");
+      }
+    });
     Thread sweeping = Thread.ofPlatform().start(banks::sweep);
     scanStarted.await();
     Thread closing =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  banks.coordinator.close();
-                  ends.add("closed");
-                });
+            .start(() -> {
+              banks.coordinator.close();
+              ends.add("closed");
+            });
     await().until(() -> closing.getState() == Thread.State.TIMED_WAITING || !closing.isAlive());
     resumeScan.countDown();
     closing.join();

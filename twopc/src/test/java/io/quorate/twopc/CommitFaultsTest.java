@@ -73,12 +73,11 @@ class CommitFaultsTest {
       throws Exception {
     Banks banks = banks(Banks.CONFIG.withParallel(false).withCommitWait(Duration.ofMillis(200)));
     CompletableFuture<Boolean> resume = new CompletableFuture<>();
-    a.watch(
-        sql -> {
-          if (sql.contains(statement)) {
-            resume.completeOnTimeout(false, 2, TimeUnit.MINUTES).join();
-          }
-        });
+    a.watch(sql -> {
+      if (sql.contains(statement)) {
+        resume.completeOnTimeout(false, 2, TimeUnit.MINUTES).join();
+      }
+    });
     Outcome<?> outcome = statement.equals("COMMIT") ? withdraw(banks) : banks.transfer(10);
     assertThat(outcome).isInstanceOf(Outcome.Pending.class);
     assertThat(banks.coordinator.outcome(outcome.id())).containsInstanceOf(Outcome.Pending.class);
@@ -117,12 +116,11 @@ class CommitFaultsTest {
     for (String statement : List.of("COMMIT", "commit prepared")) {
       a.real = first;
       a.disconnectAt(statement, false);
-      a.watch(
-          sql -> {
-            if (sql.contains(statement)) {
-              a.real = second;
-            }
-          });
+      a.watch(sql -> {
+        if (sql.contains(statement)) {
+          a.real = second;
+        }
+      });
       Outcome<?> outcome = statement.equals("COMMIT") ? withdraw(banks) : banks.transfer(10);
       assertThat(outcome).isInstanceOf(Outcome.Hazard.class).asString().contains("another server");
     }
@@ -156,16 +154,15 @@ class CommitFaultsTest {
     List<Long> seen = new CopyOnWriteArrayList<>();
     Connection reader = opened.add(b.real.getConnection());
     b.disconnectAt("commit prepared", false);
-    a.watch(
-        sql -> {
-          try {
-            if (sql.toLowerCase(Locale.ROOT).startsWith("commit")) {
-              seen.add(Sql.number(reader, "select cents from account"));
-            }
-          } catch (SQLException e) {
-            throw new AssertionError(e);
-          }
-        });
+    a.watch(sql -> {
+      try {
+        if (sql.toLowerCase(Locale.ROOT).startsWith("commit")) {
+          seen.add(Sql.number(reader, "select cents from account"));
+        }
+      } catch (SQLException e) {
+        throw new AssertionError(e);
+      }
+    });
     TwoPhaseTransaction tx = banks.coordinator.begin();
     Sql.execute(tx.connection(banks.atA), lock);
     Sql.execute(tx.connection(banks.atB), "update account set cents = 7");
@@ -185,11 +182,9 @@ class CommitFaultsTest {
     TwoPhaseTransaction tx = coordinator.begin();
     Sql.execute(tx.connection(withLog), "select 1 from account for update");
     Sql.execute(tx.connection(banks.atA), "update account set cents = 7");
-    a.watch(
-        sql ->
-            assertThatThrownBy(
-                    () -> Sql.execute(banks.b, "select 1 from account for update nowait"))
-                .isInstanceOf(SQLException.class));
+    a.watch(sql ->
+        assertThatThrownBy(() -> Sql.execute(banks.b, "select 1 from account for update nowait"))
+            .isInstanceOf(SQLException.class));
     assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
     assertThat(a.sent).endsWith("COMMIT");
   }
@@ -199,13 +194,12 @@ class CommitFaultsTest {
     Banks banks = banks(Banks.CONFIG.withCommitWait(Duration.ofMillis(200)));
     CompletableFuture<Boolean> checkStarted = new CompletableFuture<>();
     CompletableFuture<Boolean> resume = new CompletableFuture<>();
-    a.watch(
-        sql -> {
-          if (sql.contains("pg_current_xact_id")) {
-            checkStarted.complete(true);
-            resume.completeOnTimeout(false, 2, TimeUnit.MINUTES).join();
-          }
-        });
+    a.watch(sql -> {
+      if (sql.contains("pg_current_xact_id")) {
+        checkStarted.complete(true);
+        resume.completeOnTimeout(false, 2, TimeUnit.MINUTES).join();
+      }
+    });
     assertThat(withdraw(banks)).isInstanceOf(Outcome.Pending.class);
     checkStarted.get();
     banks.sweep();

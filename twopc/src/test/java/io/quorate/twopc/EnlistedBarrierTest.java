@@ -39,16 +39,14 @@ class EnlistedBarrierTest {
     return opened.add(
         AgroalDataSource.from(
             new AgroalDataSourceConfigurationSupplier()
-                .connectionPoolConfiguration(
-                    pool ->
-                        pool.maxSize(1)
-                            .transactionIntegration(new NarayanaTransactionIntegration(jta, jta))
-                            .connectionFactoryConfiguration(
-                                factory ->
-                                    factory
-                                        .connectionProviderClass(PGXADataSource.class)
-                                        .jdbcUrl(url)
-                                        .principal(new NamePrincipal("postgres"))))));
+                .connectionPoolConfiguration(pool ->
+                    pool.maxSize(1)
+                        .transactionIntegration(new NarayanaTransactionIntegration(jta, jta))
+                        .connectionFactoryConfiguration(factory ->
+                            factory
+                                .connectionProviderClass(PGXADataSource.class)
+                                .jdbcUrl(url)
+                                .principal(new NamePrincipal("postgres"))))));
   }
 
   private static BranchRef ref(String tx) {

@@ -209,13 +209,11 @@ class EnlistedTest {
   @ParameterizedTest
   @EnumSource(Thrown.class)
   void anything_thrown_by_the_work_is_rethrown_after_the_rollback(Thrown kind) {
-    assertThatThrownBy(
-            () ->
-                coordinator.run(
-                    tx -> {
-                      tx.enlist(one);
-                      throw kind.raise();
-                    }))
+    assertThatThrownBy(() ->
+            coordinator.run(tx -> {
+              tx.enlist(one);
+              throw kind.raise();
+            }))
         .hasMessage("injected");
 
     assertThat(one.calls).containsExactly("start", "end", "rollback");

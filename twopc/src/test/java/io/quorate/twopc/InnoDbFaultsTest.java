@@ -144,11 +144,10 @@ final class InnoDbFaultsTest {
   void an_installation_with_the_same_name_leaves_our_branches_alone() throws Exception {
     TwoPhaseCoordinator neighbour = open("");
     List<InDoubt.Prepared> seen = new ArrayList<>();
-    beforeCommit.set(
-        () -> {
-          neighbour.runMaintenance();
-          return seen.addAll(neighbour.inDoubt().branches());
-        });
+    beforeCommit.set(() -> {
+      neighbour.runMaintenance();
+      return seen.addAll(neighbour.inDoubt().branches());
+    });
 
     assertThat(payBoth(open("")).commit()).isInstanceOf(Outcome.Done.class);
     assertThat(seen).extracting(InDoubt.Prepared::fate).containsOnly(InDoubt.Fate.FOREIGN);
@@ -159,11 +158,10 @@ final class InnoDbFaultsTest {
   void a_branch_that_vanishes_before_the_first_commit_is_a_hazard() throws Exception {
     TwoPhaseTransaction tx = payBoth(open(""));
     Connection session = requireNonNull(tx.all()[1].branch().enlistedConnection()).connection();
-    beforeCommit.set(
-        () -> {
-          Sql.execute(session, "xa rollback '%s', 'b', %s".formatted(tx.id(), BranchId.XA_FORMAT));
-          return true;
-        });
+    beforeCommit.set(() -> {
+      Sql.execute(session, "xa rollback '%s', 'b', %s".formatted(tx.id(), BranchId.XA_FORMAT));
+      return true;
+    });
 
     assertThat(tx.commit()).isInstanceOf(Outcome.Hazard.class);
   }
@@ -265,12 +263,11 @@ final class InnoDbFaultsTest {
       throws Exception {
     TwoPhaseTransaction tx = payBoth(open(options));
     long session = Sql.number(tx.connection(b), "select connection_id()");
-    beforeCommit.set(
-        () -> {
-          server.execute("kill " + session);
-          await().until(() -> !server.execute("show processlist").contains("" + session));
-          return true;
-        });
+    beforeCommit.set(() -> {
+      server.execute("kill " + session);
+      await().until(() -> !server.execute("show processlist").contains("" + session));
+      return true;
+    });
 
     assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
     assertThat(cents(urlB)).isEqualTo(110);
@@ -316,11 +313,9 @@ final class InnoDbFaultsTest {
           new BranchRef(new TxId(order), "pay", Phase.TRY, 1, new Epoch("shop", 1), Instant.EPOCH);
       SqlChanges work = SqlChanges.change(PAY).then(PAY + " and ? = 'paid'", order).orRefuse("no");
       assertThat(
-              coordinator.run(
-                  tx ->
-                      Barrier.mysql()
-                          .<byte[]>run(
-                              tx.connection(a), ref, bytes -> bytes, bytes -> bytes, work)))
+              coordinator.run(tx ->
+                  Barrier.mysql()
+                      .<byte[]>run(tx.connection(a), ref, bytes -> bytes, bytes -> bytes, work)))
           .isInstanceOf(Outcome.Done.class);
     }
     assertThat(cents(urlA)).isEqualTo(120);
@@ -343,13 +338,12 @@ final class InnoDbFaultsTest {
             () -> Sql.number(tx.connection(b), "select sum(cents) from account for update"));
     Thread.ofPlatform().start(waiting);
     await()
-        .until(
-            () ->
-                !server
-                    .execute(
-                        "select id from information_schema.processlist where info like 'select"
-                            + " sum%'")
-                    .isEmpty());
+        .until(() ->
+            !server
+                .execute(
+                    "select id from information_schema.processlist where info like 'select"
+                        + " sum%'")
+                .isEmpty());
     nanos.addAndGet(Duration.ofDays(1).toNanos());
     coordinator.runMaintenance();
 

@@ -83,12 +83,11 @@ class KnownWritersTest {
   @EnumSource(WriteMethod.class)
   void a_known_writer_skips_the_read_only_check(WriteMethod method) throws Exception {
     Outcome<Boolean> outcome =
-        banks.coordinator.run(
-            tx -> {
-              method.write(tx.connection(banks.atA), "update account set cents = 7 where id = 1");
-              method.write(tx.connection(banks.atB), "update account set cents = 8 where id = 1");
-              return true;
-            });
+        banks.coordinator.run(tx -> {
+          method.write(tx.connection(banks.atA), "update account set cents = 7 where id = 1");
+          method.write(tx.connection(banks.atB), "update account set cents = 8 where id = 1");
+          return true;
+        });
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
     assertThat(a.sent).noneMatch(sql -> sql.contains(READ_ONLY_CHECK));
     assertThat(banks.cents(banks.a)).isEqualTo(7);
@@ -129,12 +128,11 @@ class KnownWritersTest {
         "create function take() returns int language sql"
             + " as 'update account set cents = cents - 10 returning 1'");
     Outcome<Long> outcome =
-        banks.coordinator.run(
-            tx -> {
-              Sql.execute(tx.connection(banks.atB), "update account set cents = 110");
-              Sql.execute(tx.connection(banks.atA), "update account set cents = 5 where id = 2");
-              return Sql.number(tx.connection(banks.atA), "select take()");
-            });
+        banks.coordinator.run(tx -> {
+          Sql.execute(tx.connection(banks.atB), "update account set cents = 110");
+          Sql.execute(tx.connection(banks.atA), "update account set cents = 5 where id = 2");
+          return Sql.number(tx.connection(banks.atA), "select take()");
+        });
     assertThat(outcome).isInstanceOf(Outcome.Done.class);
     assertThat(a.sent).anyMatch(sql -> sql.contains(READ_ONLY_CHECK));
     assertThat(banks.cents(banks.a)).isEqualTo(90);

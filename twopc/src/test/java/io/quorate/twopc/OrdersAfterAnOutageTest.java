@@ -114,24 +114,22 @@ final class OrdersAfterAnOutageTest {
   private Void keepOrdering() throws InterruptedException {
     while (true) {
       boolean isLate = network == Network.HEALTHY;
-      customers.submit(
-          () -> {
-            if (order() instanceof Outcome.Done && isLate) {
-              lateOrdersDone.incrementAndGet();
-            }
-            return null;
-          });
+      customers.submit(() -> {
+        if (order() instanceof Outcome.Done && isLate) {
+          lateOrdersDone.incrementAndGet();
+        }
+        return null;
+      });
       Thread.sleep(ARRIVAL_INTERVAL);
     }
   }
 
   private Outcome<String> order() throws SQLException {
-    return coordinator.run(
-        tx -> {
-          Sql.execute(tx.connection(stock), "update stock set sold = sold + 1");
-          Sql.execute(tx.connection(orders), "insert into orders values (1)");
-          return "ordered";
-        });
+    return coordinator.run(tx -> {
+      Sql.execute(tx.connection(stock), "update stock set sold = sold + 1");
+      Sql.execute(tx.connection(orders), "insert into orders values (1)");
+      return "ordered";
+    });
   }
 
   private void forward(TcpProxy.Link link) throws IOException {

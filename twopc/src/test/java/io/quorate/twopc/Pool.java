@@ -17,12 +17,10 @@ enum Pool {
     if (this == AGROAL) {
       return AgroalDataSource.from(
           new AgroalDataSourceConfigurationSupplier()
-              .connectionPoolConfiguration(
-                  pool ->
-                      pool.maxSize(size)
-                          .connectionFactoryConfiguration(
-                              factory ->
-                                  factory.jdbcUrl(url).principal(new NamePrincipal("postgres")))));
+              .connectionPoolConfiguration(pool ->
+                  pool.maxSize(size)
+                      .connectionFactoryConfiguration(factory ->
+                          factory.jdbcUrl(url).principal(new NamePrincipal("postgres")))));
     }
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);

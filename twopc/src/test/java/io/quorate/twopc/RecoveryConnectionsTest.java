@@ -151,13 +151,11 @@ final class RecoveryConnectionsTest {
     CompletableFuture<Void> isInUse = new CompletableFuture<>();
     CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
     Future<?> first =
-        start(
-            () ->
-                runOnASpare(
-                    connection -> {
-                      isInUse.complete(null);
-                      return mayEnd.join();
-                    }));
+        start(() ->
+            runOnASpare(connection -> {
+              isInUse.complete(null);
+              return mayEnd.join();
+            }));
     isInUse.get();
     FutureTask<Long> second = new FutureTask<>(this::session);
     Thread caller = Thread.startVirtualThread(second);
@@ -196,13 +194,12 @@ final class RecoveryConnectionsTest {
     pool = opened.add(unstarted);
     pool.setDataSource(driver);
     pool.setMaximumPoolSize(1);
-    pool.setThreadFactory(
-        task -> {
-          onNewThread.run();
-          Thread thread = Thread.ofPlatform().daemon().unstarted(task);
-          threads.add(thread);
-          return thread;
-        });
+    pool.setThreadFactory(task -> {
+      onNewThread.run();
+      Thread thread = Thread.ofPlatform().daemon().unstarted(task);
+      threads.add(thread);
+      return thread;
+    });
     recovery = new RecoveryConnections(pool);
     held = pool.getConnection();
     pooledSession = Sql.number(held, SESSION);
@@ -234,9 +231,8 @@ final class RecoveryConnectionsTest {
   private void assertWaitsForThePool() throws Exception {
     Future<Long> session = start(this::session);
     await()
-        .until(
-            () ->
-                session.isDone() || pool.getHikariPoolMXBean().getThreadsAwaitingConnection() > 0);
+        .until(() ->
+            session.isDone() || pool.getHikariPoolMXBean().getThreadsAwaitingConnection() > 0);
     held.close();
     assertThat(session.get()).isEqualTo(pooledSession);
   }

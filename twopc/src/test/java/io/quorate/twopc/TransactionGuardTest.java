@@ -78,12 +78,11 @@ class TransactionGuardTest {
         .isInstanceOf(Outcome.Hazard.class);
     for (RuntimeException thrown : List.of(new Refusal("no"), new IllegalStateException("bug"))) {
       Outcome<String> outcome =
-          banks.coordinator.run(
-              tx -> {
-                banks.work(tx, 10);
-                tx.connection(banks.atA).unwrap(PgConnection.class).commit();
-                throw thrown;
-              });
+          banks.coordinator.run(tx -> {
+            banks.work(tx, 10);
+            tx.connection(banks.atA).unwrap(PgConnection.class).commit();
+            throw thrown;
+          });
       assertThat(outcome).isInstanceOf(Outcome.Hazard.class);
     }
     assertThat(banks.cents(banks.b)).isEqualTo(100);

@@ -24,14 +24,13 @@ final class TransferExample {
     try (var log = FileTransactionLog.open(directory);
         var coordinator = TwoPhaseCoordinator.open(log, "bank", from, to)) {
       Outcome<Integer> outcome =
-          coordinator.run(
-              tx -> {
-                int left = add(tx.connection(from), -cents);
-                if (left < 0) {
-                  throw new Refusal("not enough");
-                }
-                return add(tx.connection(to), cents);
-              });
+          coordinator.run(tx -> {
+            int left = add(tx.connection(from), -cents);
+            if (left < 0) {
+              throw new Refusal("not enough");
+            }
+            return add(tx.connection(to), cents);
+          });
       return switch (outcome) {
         case Outcome.Done<Integer> done -> "moved, now " + done.value();
         case Outcome.Undone<Integer> undone -> "not moved: " + undone.why();
@@ -59,11 +58,10 @@ final class TransferExample {
     var transactions = new TransactionTemplate(new JtaTransactionManager(jta, jta));
     var savings = new JdbcTemplate(jta.dataSource(from));
     var checking = new JdbcTemplate(jta.dataSource(to));
-    transactions.executeWithoutResult(
-        status -> {
-          savings.update("update account set cents = cents - 10");
-          checking.update("update account set cents = cents + 10");
-        });
+    transactions.executeWithoutResult(status -> {
+      savings.update("update account set cents = cents - 10");
+      checking.update("update account set cents = cents + 10");
+    });
     // #endregion
   }
 }

@@ -67,12 +67,11 @@ final class Transfers {
     int from = random.nextInt(ACCOUNTS) + 1;
     int to = random.nextInt(ACCOUNTS) + 1;
     int cents = random.nextInt(-50, 51);
-    return coordinator.run(
-        tx -> {
-          change(tx, a, from, -cents);
-          change(tx, b, to, cents);
-          return tx.id();
-        });
+    return coordinator.run(tx -> {
+      change(tx, a, from, -cents);
+      change(tx, b, to, cents);
+      return tx.id();
+    });
   }
 
   private static void change(TwoPhaseTransaction tx, Participant at, int account, int cents)
@@ -88,15 +87,14 @@ final class Transfers {
     await()
         .pollInterval(Duration.ofMillis(10))
         .atMost(Duration.ofMinutes(5))
-        .until(
-            () -> {
-              nanos.addAndGet(CONFIG.sweepEvery().toNanos());
-              coordinator.runMaintenance();
-              InDoubt left = coordinator.inDoubt();
-              return coordinator.operator().unfinished(1).isEmpty()
-                  && left.silent().isEmpty()
-                  && left.branches().stream().allMatch(each -> each.fate() == InDoubt.Fate.FOREIGN);
-            });
+        .until(() -> {
+          nanos.addAndGet(CONFIG.sweepEvery().toNanos());
+          coordinator.runMaintenance();
+          InDoubt left = coordinator.inDoubt();
+          return coordinator.operator().unfinished(1).isEmpty()
+              && left.silent().isEmpty()
+              && left.branches().stream().allMatch(each -> each.fate() == InDoubt.Fate.FOREIGN);
+        });
   }
 
   /**

@@ -55,13 +55,12 @@ class TwoPhaseCoordinatorTest {
   @Test
   void a_swallowed_sql_error_rolls_back_all_branches() throws Exception {
     Outcome<String> outcome =
-        banks.coordinator.run(
-            tx -> {
-              String moved = banks.work(tx, 10);
-              assertThatThrownBy(() -> Sql.execute(tx.connection(banks.atA), "select 1/0"))
-                  .isInstanceOf(SQLException.class);
-              return moved;
-            });
+        banks.coordinator.run(tx -> {
+          String moved = banks.work(tx, 10);
+          assertThatThrownBy(() -> Sql.execute(tx.connection(banks.atA), "select 1/0"))
+              .isInstanceOf(SQLException.class);
+          return moved;
+        });
 
     assertThat(outcome).isInstanceOf(Outcome.Undone.class);
     assertThat(((Outcome.Undone<String>) outcome).why())
@@ -90,11 +89,10 @@ class TwoPhaseCoordinatorTest {
         banks.b,
         "alter table account add parent int references account deferrable initially deferred");
     Outcome<String> outcome =
-        banks.coordinator.run(
-            tx -> {
-              Sql.execute(tx.connection(banks.atB), "insert into account values (2, 0, 77)");
-              return banks.work(tx, 10);
-            });
+        banks.coordinator.run(tx -> {
+          Sql.execute(tx.connection(banks.atB), "insert into account values (2, 0, 77)");
+          return banks.work(tx, 10);
+        });
 
     assertThat(outcome).isInstanceOf(Outcome.Undone.class);
     assertThat(((Outcome.Undone<String>) outcome).why()).isEqualTo("b refused");
@@ -109,19 +107,17 @@ class TwoPhaseCoordinatorTest {
   @Test
   void a_transaction_with_at_most_one_writer_is_not_logged() throws Exception {
     Outcome<Long> read =
-        banks.coordinator.run(
-            tx ->
-                Sql.number(tx.connection(banks.atA), "select cents from account")
-                    + Sql.number(tx.connection(banks.atB), "select cents from account"));
+        banks.coordinator.run(tx ->
+            Sql.number(tx.connection(banks.atA), "select cents from account")
+                + Sql.number(tx.connection(banks.atB), "select cents from account"));
     assertThat(read).isInstanceOf(Outcome.Done.class);
     assertThat(banks.log.read(read.id())).isEmpty();
 
     Outcome<Long> one =
-        banks.coordinator.run(
-            tx -> {
-              Sql.execute(tx.connection(banks.atA), "update account set cents = 5");
-              return Sql.number(tx.connection(banks.atB), "select cents from account");
-            });
+        banks.coordinator.run(tx -> {
+          Sql.execute(tx.connection(banks.atA), "update account set cents = 5");
+          return Sql.number(tx.connection(banks.atB), "select cents from account");
+        });
     assertThat(one).isInstanceOf(Outcome.Done.class);
     assertThat(banks.cents(banks.a)).isEqualTo(5);
     assertThat(banks.log.read(one.id())).isEmpty();
@@ -130,11 +126,10 @@ class TwoPhaseCoordinatorTest {
   @Test
   void a_refusal_returns_undone_and_other_exceptions_propagate() throws Exception {
     Outcome<String> refused =
-        banks.coordinator.run(
-            tx -> {
-              banks.work(tx, 10);
-              throw new Refusal("too late in the day");
-            });
+        banks.coordinator.run(tx -> {
+          banks.work(tx, 10);
+          throw new Refusal("too late in the day");
+        });
     assertThat(refused).isEqualTo(new Outcome.Undone<>(refused.id(), "too late in the day"));
 
     assertThatThrownBy(() -> banks.transfer(101))
@@ -177,17 +172,16 @@ class TwoPhaseCoordinatorTest {
   void commit_succeeds_on_an_interrupted_thread_and_preserves_the_interrupt() throws Exception {
     var thread =
         Thread.ofVirtual()
-            .unstarted(
-                () -> {
-                  try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
-                    banks.work(tx, 10);
-                    Thread.currentThread().interrupt();
-                    assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
-                    assertThat(Thread.interrupted()).isTrue();
-                  } catch (SQLException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            .unstarted(() -> {
+              try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
+                banks.work(tx, 10);
+                Thread.currentThread().interrupt();
+                assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
+                assertThat(Thread.interrupted()).isTrue();
+              } catch (SQLException e) {
+                throw new AssertionError(e);
+              }
+            });
     var thrown = new java.util.concurrent.atomic.AtomicReference<Throwable>();
     thread.setUncaughtExceptionHandler((in, e) -> thrown.set(e));
     thread.start();
@@ -200,12 +194,11 @@ class TwoPhaseCoordinatorTest {
   @ValueSource(booleans = {true, false})
   void work_that_throws_after_its_own_commit_is_a_hazard(boolean refuses) throws Exception {
     Outcome<String> outcome =
-        banks.coordinator.run(
-            tx -> {
-              banks.work(tx, 30);
-              assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
-              throw refuses ? new Refusal("too late") : new IllegalStateException("too late");
-            });
+        banks.coordinator.run(tx -> {
+          banks.work(tx, 30);
+          assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
+          throw refuses ? new Refusal("too late") : new IllegalStateException("too late");
+        });
 
     assertThat(outcome).isInstanceOf(Outcome.Hazard.class).asString().contains("Done", "too late");
     assertThat(banks.cents(banks.b)).isEqualTo(130);
@@ -214,13 +207,12 @@ class TwoPhaseCoordinatorTest {
   @Test
   void work_that_refuses_after_its_own_commit_rolled_back_is_undone() throws Exception {
     Outcome<String> outcome =
-        banks.coordinator.run(
-            tx -> {
-              banks.work(tx, 30);
-              tx.setRollbackOnly("no");
-              assertThat(tx.commit()).isInstanceOf(Outcome.Undone.class);
-              throw new Refusal("sold out");
-            });
+        banks.coordinator.run(tx -> {
+          banks.work(tx, 30);
+          tx.setRollbackOnly("no");
+          assertThat(tx.commit()).isInstanceOf(Outcome.Undone.class);
+          throw new Refusal("sold out");
+        });
 
     assertThat(outcome).isEqualTo(new Outcome.Undone<>(outcome.id(), "sold out"));
     assertThat(banks.cents(banks.b)).isEqualTo(100);

@@ -81,12 +81,11 @@ class TwoPhaseReplicasTest {
   private Future<Outcome<String>> transferUntil(String fragment, TwoPhaseCoordinator on)
       throws Exception {
     CompletableFuture<Void> reached = new CompletableFuture<>();
-    second.watch(
-        sql -> {
-          if (sql.toLowerCase(Locale.ROOT).contains(fragment) && reached.complete(null)) {
-            resumed.join();
-          }
-        });
+    second.watch(sql -> {
+      if (sql.toLowerCase(Locale.ROOT).contains(fragment) && reached.complete(null)) {
+        resumed.join();
+      }
+    });
     var transfer = new FutureTask<>(() -> on.run(tx -> banks.work(tx, 30)));
     Thread.ofPlatform().daemon().start(transfer);
     reached.get();
@@ -140,10 +139,9 @@ class TwoPhaseReplicasTest {
     sweep(survivor);
     assertMoved(0);
     await()
-        .until(
-            () ->
-                frozen.state().status() == CoordinatorState.Status.RUNNING
-                    && Sql.number(storage, "select count(*) from tx_member") == 2);
+        .until(() ->
+            frozen.state().status() == CoordinatorState.Status.RUNNING
+                && Sql.number(storage, "select count(*) from tx_member") == 2);
     assertThat(frozen.run(tx -> banks.work(tx, 5))).isInstanceOf(Outcome.Done.class);
     assertMoved(5);
   }
@@ -226,10 +224,9 @@ class TwoPhaseReplicasTest {
       connection.commit();
     }
     await()
-        .until(
-            () ->
-                Sql.number(storage, "select count(*) from tx_member") == 1
-                    && replica.state().status() == CoordinatorState.Status.RUNNING);
+        .until(() ->
+            Sql.number(storage, "select count(*) from tx_member") == 1
+                && replica.state().status() == CoordinatorState.Status.RUNNING);
     Outcome<String> after = replica.run(tx -> banks.work(tx, 5));
 
     assertThat(after).isInstanceOf(Outcome.Done.class);

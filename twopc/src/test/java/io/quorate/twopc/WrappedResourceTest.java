@@ -51,16 +51,14 @@ class WrappedResourceTest {
     return opened.add(
         AgroalDataSource.from(
             new AgroalDataSourceConfigurationSupplier()
-                .connectionPoolConfiguration(
-                    pool ->
-                        pool.maxSize(1)
-                            .transactionIntegration(new NarayanaTransactionIntegration(jta, jta))
-                            .connectionFactoryConfiguration(
-                                factory ->
-                                    factory
-                                        .connectionProviderClass(PGXADataSource.class)
-                                        .jdbcUrl(url + (url.contains("?") ? "&" : "?") + autosave)
-                                        .principal(new NamePrincipal("postgres"))))));
+                .connectionPoolConfiguration(pool ->
+                    pool.maxSize(1)
+                        .transactionIntegration(new NarayanaTransactionIntegration(jta, jta))
+                        .connectionFactoryConfiguration(factory ->
+                            factory
+                                .connectionProviderClass(PGXADataSource.class)
+                                .jdbcUrl(url + (url.contains("?") ? "&" : "?") + autosave)
+                                .principal(new NamePrincipal("postgres"))))));
   }
 
   private static void fail(Connection connection) {

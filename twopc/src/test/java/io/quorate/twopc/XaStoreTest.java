@@ -125,12 +125,11 @@ class XaStoreTest {
   }
 
   private Outcome<String> run() throws SQLException {
-    return coordinator.run(
-        tx -> {
-          Connection first = tx.connection(atOne);
-          Connection second = tx.connection(atTwo);
-          return first.equals(second) ? "one" : "two";
-        });
+    return coordinator.run(tx -> {
+      Connection first = tx.connection(atOne);
+      Connection second = tx.connection(atTwo);
+      return first.equals(second) ? "one" : "two";
+    });
   }
 
   @Test
@@ -169,21 +168,19 @@ class XaStoreTest {
     open(Banks.CONFIG.withCommitWait(Duration.ofMillis(300)));
     CountDownLatch resume = new CountDownLatch(1);
     CountDownLatch preparing = new CountDownLatch(1);
-    two.resource.whilePreparing(
-        () -> {
-          preparing.countDown();
-          blockOn(resume);
-        });
+    two.resource.whilePreparing(() -> {
+      preparing.countDown();
+      blockOn(resume);
+    });
     TxId tx = run().id();
     preparing.await();
     assertThat(direction(tx)).isEqualTo(Outcome.Direction.UNDECIDED);
 
     await()
-        .until(
-            () -> {
-              coordinator.runMaintenance();
-              return direction(tx) != Outcome.Direction.UNDECIDED;
-            });
+        .until(() -> {
+          coordinator.runMaintenance();
+          return direction(tx) != Outcome.Direction.UNDECIDED;
+        });
     resume.countDown();
     await().until(() -> direction(tx) == null);
     assertThat(coordinator.outcome(tx)).containsInstanceOf(Outcome.Undone.class);
@@ -222,11 +219,10 @@ class XaStoreTest {
     one.resource.prepared.add(new ForeignXid());
     assertThat(coordinator.inDoubt().branches())
         .singleElement()
-        .satisfies(
-            branch -> {
-              assertThat(branch.globalId()).isEqualTo("7:0a0b:ff");
-              assertThat(branch.fate()).isEqualTo(InDoubt.Fate.FOREIGN);
-            });
+        .satisfies(branch -> {
+          assertThat(branch.globalId()).isEqualTo("7:0a0b:ff");
+          assertThat(branch.fate()).isEqualTo(InDoubt.Fate.FOREIGN);
+        });
   }
 
   private record ForeignXid() implements Xid {

@@ -70,11 +70,9 @@ public final class DiscoveryReport {
     List<Row> rows = new ArrayList<>();
     measured
         .figures()
-        .forEach(
-            (name, byMetric) ->
-                byMetric.forEach(
-                    (metric, figures) ->
-                        rows.add(Row.of(name, metric.metric(), metric.unit(), figures))));
+        .forEach((name, byMetric) ->
+            byMetric.forEach((metric, figures) ->
+                rows.add(Row.of(name, metric.metric(), metric.unit(), figures))));
     return new Report(
         NAME,
         TITLE,

@@ -164,11 +164,10 @@ final class DiscoveryTrial implements AutoCloseable {
     return process
         .readLine(prefix + " ", limit)
         .map(Long::parseLong)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "%s: no %s response (expected: within %s), see %s"
-                        .formatted(name, prefix, limit, log)));
+        .orElseThrow(() ->
+            new IOException(
+                "%s: no %s response (expected: within %s), see %s"
+                    .formatted(name, prefix, limit, log)));
   }
 
   /** Waits without changing any registration. Fails if the instances' process exits meanwhile. */

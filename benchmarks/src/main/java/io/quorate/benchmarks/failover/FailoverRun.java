@@ -177,14 +177,13 @@ public final class FailoverRun {
     Set<String> second = inspector.committedInSecond();
     List<String> wrong = new ArrayList<>();
     Map<String, Long> outcomes = new TreeMap<>();
-    reportedOutcomes.forEach(
-        (tx, outcome) -> {
-          outcomes.merge(outcome, 1L, Long::sum);
-          boolean isCommitted = first.contains(tx) || second.contains(tx);
-          if ((outcome.equals(DONE) && !isCommitted) || (outcome.equals(UNDONE) && isCommitted)) {
-            wrong.add("%s: reported as %s, which contradicts the databases".formatted(tx, outcome));
-          }
-        });
+    reportedOutcomes.forEach((tx, outcome) -> {
+      outcomes.merge(outcome, 1L, Long::sum);
+      boolean isCommitted = first.contains(tx) || second.contains(tx);
+      if ((outcome.equals(DONE) && !isCommitted) || (outcome.equals(UNDONE) && isCommitted)) {
+        wrong.add("%s: reported as %s, which contradicts the databases".formatted(tx, outcome));
+      }
+    });
     Set<String> either = new HashSet<>(first);
     either.addAll(second);
     for (String tx : either) {

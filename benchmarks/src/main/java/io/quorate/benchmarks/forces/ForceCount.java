@@ -107,15 +107,13 @@ public final class ForceCount {
       try {
         Map<String, Long> atFew = counts(subject, few, server);
         Map<String, Long> atMany = counts(subject, many, server);
-        atMany.forEach(
-            (metric, count) ->
-                rows.add(
-                    Row.of(
-                        subject.name(),
-                        metric + "@1",
-                        "per " + benchmark.unitSingular(),
-                        List.of(
-                            (count - atFew.getOrDefault(metric, 0L)) / (double) (many - few)))));
+        atMany.forEach((metric, count) ->
+            rows.add(
+                Row.of(
+                    subject.name(),
+                    metric + "@1",
+                    "per " + benchmark.unitSingular(),
+                    List.of((count - atFew.getOrDefault(metric, 0L)) / (double) (many - few)))));
       } catch (CountFailed failed) {
         failures.put(subject.name(), failed.getMessage());
       }

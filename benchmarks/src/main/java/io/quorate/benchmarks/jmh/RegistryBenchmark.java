@@ -57,10 +57,8 @@ public class RegistryBenchmark {
   public void connect() {
     List<EquivalentAddressGroup> addresses =
         IntStream.rangeClosed(1, servers)
-            .mapToObj(
-                i ->
-                    new EquivalentAddressGroup(
-                        InetSocketAddress.createUnresolved("server-" + i, 1)))
+            .mapToObj(i ->
+                new EquivalentAddressGroup(InetSocketAddress.createUnresolved("server-" + i, 1)))
             .toList();
     Status status =
         new LeastLoadedLoadBalancerProvider()

@@ -51,12 +51,11 @@ final class BusyServer implements AutoCloseable {
                 ServerServiceDefinition.builder("Service")
                     .addMethod(
                         METHOD,
-                        ServerCalls.asyncUnaryCall(
-                            (request, response) -> {
-                              pause(work.get());
-                              response.onNext(request);
-                              response.onCompleted();
-                            }))
+                        ServerCalls.asyncUnaryCall((request, response) -> {
+                          pause(work.get());
+                          response.onNext(request);
+                          response.onCompleted();
+                        }))
                     .build())
             .build()
             .start();

@@ -105,20 +105,19 @@ interface Caller {
   private static Caller concurrencyLimits() {
     Limiter<Void> limiter = SimpleLimiter.newBuilder().limit(Gradient2Limit.newDefault()).build();
     return (request, isCritical) ->
-        callWithRetries(
-            () -> {
-              Optional<Limiter.Listener> call = limiter.acquire(null);
-              if (call.isEmpty()) {
-                throw new IllegalStateException("too many calls");
-              }
-              try {
-                String response = request.call();
-                call.get().onSuccess();
-                return response;
-              } catch (Exception e) {
-                call.get().onDropped();
-                throw e;
-              }
-            });
+        callWithRetries(() -> {
+          Optional<Limiter.Listener> call = limiter.acquire(null);
+          if (call.isEmpty()) {
+            throw new IllegalStateException("too many calls");
+          }
+          try {
+            String response = request.call();
+            call.get().onSuccess();
+            return response;
+          } catch (Exception e) {
+            call.get().onDropped();
+            throw e;
+          }
+        });
   }
 }

@@ -53,23 +53,14 @@ public final class ScenarioReport {
       Ratio cost,
       Map<Scenario, Map<String, List<TimeLine>>> measured) {
     List<Row> rows = new ArrayList<>();
-    measured.forEach(
-        (scenario, subjects) ->
-            subjects.forEach(
-                (subject, lines) -> {
-                  if (scenario.maxSuccesses() > 0) {
-                    rows.add(row(subject, "succeeded", "%", scenario, lines, TimeLine::succeeded));
-                    rows.add(
-                        row(
-                            subject,
-                            "critical",
-                            "%",
-                            scenario,
-                            lines,
-                            TimeLine::criticalSucceeded));
-                  }
-                  rows.add(row(subject, "recovery", "s", scenario, lines, TimeLine::recovery));
-                }));
+    measured.forEach((scenario, subjects) ->
+        subjects.forEach((subject, lines) -> {
+          if (scenario.maxSuccesses() > 0) {
+            rows.add(row(subject, "succeeded", "%", scenario, lines, TimeLine::succeeded));
+            rows.add(row(subject, "critical", "%", scenario, lines, TimeLine::criticalSucceeded));
+          }
+          rows.add(row(subject, "recovery", "s", scenario, lines, TimeLine::recovery));
+        }));
     return new Report(NAME, TITLE, quick, machine, date, rows, List.of(cost), CAVEATS, Map.of());
   }
 

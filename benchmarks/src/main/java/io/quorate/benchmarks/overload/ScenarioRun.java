@@ -65,9 +65,8 @@ public final class ScenarioRun {
         servers.add(server);
         sources.add(
             Thread.ofPlatform()
-                .unstarted(
-                    () ->
-                        generateLoad(scenario, seed, begin, each.getValue(), server, line, calls)));
+                .unstarted(() ->
+                    generateLoad(scenario, seed, begin, each.getValue(), server, line, calls)));
       }
       sources.forEach(Thread::start);
       for (Thread source : sources) {

@@ -74,10 +74,9 @@ public record Report(
     List<Row> rows = new ArrayList<>();
     measured
         .samples()
-        .forEach(
-            (subject, byLoad) ->
-                byLoad.forEach(
-                    (load, samples) -> rows.addAll(rows(benchmark, subject, load, samples))));
+        .forEach((subject, byLoad) ->
+            byLoad.forEach(
+                (load, samples) -> rows.addAll(rows(benchmark, subject, load, samples))));
     measured
         .readings()
         .forEach((subject, readings) -> readings.forEach(each -> rows.add(row(subject, each))));
@@ -210,14 +209,12 @@ public record Report(
         }
       }
     }
-    againstPeers.forEach(
-        (label, all) -> {
-          if (all.size() > 1) {
-            Ratio lowest = Collections.min(all, Comparator.comparingDouble(Ratio::value));
-            ratios.add(
-                new Ratio(label, lowest.value(), lowest.min(), lowest.max(), lowest.interval()));
-          }
-        });
+    againstPeers.forEach((label, all) -> {
+      if (all.size() > 1) {
+        Ratio lowest = Collections.min(all, Comparator.comparingDouble(Ratio::value));
+        ratios.add(new Ratio(label, lowest.value(), lowest.min(), lowest.max(), lowest.interval()));
+      }
+    });
     return ratios;
   }
 }

@@ -90,14 +90,12 @@ public final class ReportTable {
       head.append("  ").append(padded(header, widths.get(header)));
     }
     line(text, "\n" + head);
-    lines.forEach(
-        (subject, cells) -> {
-          StringBuilder line = new StringBuilder(padded(subject, -nameWidth));
-          widths.forEach(
-              (header, width) ->
-                  line.append("  ").append(padded(cells.getOrDefault(header, "-"), width)));
-          line(text, line.toString());
-        });
+    lines.forEach((subject, cells) -> {
+      StringBuilder line = new StringBuilder(padded(subject, -nameWidth));
+      widths.forEach((header, width) ->
+          line.append("  ").append(padded(cells.getOrDefault(header, "-"), width)));
+      line(text, line.toString());
+    });
   }
 
   /** Formats the median. Throughput also shows its range, because ratios are computed from it. */

@@ -90,14 +90,13 @@ public record SafetyReport(
       lines.add(trap.name() + ": " + trap.title());
       findings.stream()
           .filter(finding -> finding.trap().equals(trap.name()))
-          .forEach(
-              finding ->
-                  lines.add(
-                      "  %s  %s: %s"
-                          .formatted(
-                              padded(finding.subject(), subjectWidth),
-                              finding.verdict().inWords(),
-                              finding.evidence())));
+          .forEach(finding ->
+              lines.add(
+                  "  %s  %s: %s"
+                      .formatted(
+                          padded(finding.subject(), subjectWidth),
+                          finding.verdict().inWords(),
+                          finding.evidence())));
     }
     lines.add("");
     notes.forEach(note -> lines.add("  - " + note));

@@ -116,12 +116,11 @@ final class RunningGateway implements AutoCloseable {
 
   /** Waits until a call through the gateway succeeds, and then lets each user make a first call. */
   void awaitReady() throws Exception {
-    process.awaitReady(
-        () -> {
-          channel.resetConnectBackoff();
-          call("first");
-          return true;
-        });
+    process.awaitReady(() -> {
+      channel.resetConnectBackoff();
+      call("first");
+      return true;
+    });
     for (String token : tokens == null ? List.<String>of() : tokens.all()) {
       var _ = http.post("/v1/greetings/first", GREETING, token);
     }

@@ -81,11 +81,10 @@ final class DiscoveryRunTest {
     try (ProcessGroup processes = ProcessGroup.guarded()) {
       List<Contender> contenders =
           Contenders.all(new ClassPaths(Path.of("").toAbsolutePath()), processes).stream()
-              .map(
-                  each ->
-                      each.subject().name().startsWith("Curator")
-                          ? each
-                          : new Contender(each.subject(), Embedded::start))
+              .map(each ->
+                  each.subject().name().startsWith("Curator")
+                      ? each
+                      : new Contender(each.subject(), Embedded::start))
               .toList();
       DiscoveryRun.Measured measured = run(processes, contenders);
       assertThat(measured.failures()).isEmpty();

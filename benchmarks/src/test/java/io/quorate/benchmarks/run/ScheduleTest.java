@@ -54,15 +54,9 @@ final class ScheduleTest {
     assertThatThrownBy(() -> new Benchmark("x", "x", "x", List.of(a, a), List.of(), List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("subjects: [a, a] (expected: unique names)");
-    assertThatThrownBy(
-            () ->
-                new Benchmark(
-                    "x",
-                    "x",
-                    "x",
-                    List.of(a),
-                    List.of(new Benchmark.Comparison("a", "b")),
-                    List.of()))
+    assertThatThrownBy(() ->
+            new Benchmark(
+                "x", "x", "x", List.of(a), List.of(new Benchmark.Comparison("a", "b")), List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("comparisons: ");
   }

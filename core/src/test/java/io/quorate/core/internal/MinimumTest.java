@@ -67,10 +67,8 @@ class MinimumTest {
   @Test
   void a_missing_library_is_named() {
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                Minimum.require(
-                    MinimumTest.class, Minimum.GRPC, Minimum.OPENTELEMETRY, Minimum.JETCD))
+        .isThrownBy(() ->
+            Minimum.require(MinimumTest.class, Minimum.GRPC, Minimum.OPENTELEMETRY, Minimum.JETCD))
         .withMessageStartingWith("jetcd: not on the class path (expected:");
   }
 }

@@ -46,50 +46,46 @@ class FormatTest {
 
   private static byte[] headerCopy(int version) throws IOException {
     byte[] fields =
-        bytes(
-            out -> {
-              out.write(new byte[] {'Q', 'W', 'A', 'L', 0x0D, 0x0A, 0x1A, 0x0A});
-              out.writeInt(version);
-              out.writeInt(SEGMENT_BYTES);
-              out.writeLong(0);
-              out.writeLong(SALT);
-              out.write(new byte[12]);
-            });
-    return bytes(
-        out -> {
-          out.write(fields);
-          out.writeInt(crc(fields));
+        bytes(out -> {
+          out.write(new byte[] {'Q', 'W', 'A', 'L', 0x0D, 0x0A, 0x1A, 0x0A});
+          out.writeInt(version);
+          out.writeInt(SEGMENT_BYTES);
+          out.writeLong(0);
+          out.writeLong(SALT);
+          out.write(new byte[12]);
         });
+    return bytes(out -> {
+      out.write(fields);
+      out.writeInt(crc(fields));
+    });
   }
 
   private static byte[] frame(
       long position, int sinceDurable, int flags, int type, int stream, byte[] payload)
       throws IOException {
     byte[] fields =
-        bytes(
-            out -> {
-              out.writeInt(payload.length);
-              out.writeLong(position);
-              out.writeLong(0xA1L);
-              out.writeLong(-2L);
-              out.writeInt(crc(payload));
-              out.writeInt(sinceDurable);
-              out.writeShort(stream);
-              out.writeByte(type);
-              out.writeByte(flags);
-              out.write(new byte[] {0, 0, 0});
-              out.writeByte(0xA7);
-            });
-    return bytes(
-        out -> {
-          out.writeInt(crc(bytes(salt -> salt.writeLong(SALT)), fields));
-          out.write(fields);
-          out.write(payload);
-          if (payload.length > 0) {
-            out.write(new byte[7 - payload.length % 8]);
-            out.writeByte(0xA7);
-          }
+        bytes(out -> {
+          out.writeInt(payload.length);
+          out.writeLong(position);
+          out.writeLong(0xA1L);
+          out.writeLong(-2L);
+          out.writeInt(crc(payload));
+          out.writeInt(sinceDurable);
+          out.writeShort(stream);
+          out.writeByte(type);
+          out.writeByte(flags);
+          out.write(new byte[] {0, 0, 0});
+          out.writeByte(0xA7);
         });
+    return bytes(out -> {
+      out.writeInt(crc(bytes(salt -> salt.writeLong(SALT)), fields));
+      out.write(fields);
+      out.write(payload);
+      if (payload.length > 0) {
+        out.write(new byte[7 - payload.length % 8]);
+        out.writeByte(0xA7);
+      }
+    });
   }
 
   private static byte[] segment(int version, byte[]... frames) throws IOException {

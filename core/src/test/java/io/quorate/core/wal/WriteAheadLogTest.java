@@ -247,16 +247,15 @@ class WriteAheadLogTest {
         int stream = t;
         running.add(
             Thread.ofPlatform()
-                .start(
-                    () -> {
-                      for (int i = 0; i < each; i++) {
-                        if (i == each / 2) {
-                          // Ensures that half of the appends follow the first truncation.
-                          cut.join();
-                        }
-                        log.awaitDurable(log.append(1, stream, i, 0, new byte[700], true));
-                      }
-                    }));
+                .start(() -> {
+                  for (int i = 0; i < each; i++) {
+                    if (i == each / 2) {
+                      // Ensures that half of the appends follow the first truncation.
+                      cut.join();
+                    }
+                    log.awaitDurable(log.append(1, stream, i, 0, new byte[700], true));
+                  }
+                }));
       }
       while (running.stream().anyMatch(Thread::isAlive)) {
         truncated = log.durablePosition();

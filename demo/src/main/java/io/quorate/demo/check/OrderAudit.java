@@ -64,10 +64,8 @@ final class OrderAudit {
   private Finding ended(int placed) {
     List<String> open =
         answers.values().stream()
-            .filter(
-                answer ->
-                    answer.result() != Placed.Result.DONE
-                        && answer.result() != Placed.Result.UNDONE)
+            .filter(answer ->
+                answer.result() != Placed.Result.DONE && answer.result() != Placed.Result.UNDONE)
             .map(answer -> answer.order().getId() + " " + answer.result())
             .sorted()
             .toList();
@@ -112,9 +110,8 @@ final class OrderAudit {
     List<Answer> done = withResult(Placed.Result.DONE);
     List<String> wrong =
         done.stream()
-            .filter(
-                answer ->
-                    !effects.of(answer.order().getId()).equals(Effects.ofDone(answer.order())))
+            .filter(answer ->
+                !effects.of(answer.order().getId()).equals(Effects.ofDone(answer.order())))
             .map(answer -> answer.order().getId())
             .sorted()
             .toList();

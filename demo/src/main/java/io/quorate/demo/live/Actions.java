@@ -67,12 +67,10 @@ final class Actions {
     return shop.nodes().stream()
         .filter(node -> node.name().equals(request.node()))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "node: %s (expected: one of %s)"
-                        .formatted(
-                            request.node(), shop.nodes().stream().map(Node::name).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "node: %s (expected: one of %s)"
+                    .formatted(request.node(), shop.nodes().stream().map(Node::name).toList())));
   }
 
   private static int value(Request request, int max) {

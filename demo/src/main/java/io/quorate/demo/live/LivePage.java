@@ -82,11 +82,10 @@ public final class LivePage implements AutoCloseable {
     server.createContext("/console", TxHttp.console(TxConsole.builder().log("shop", log).build()));
     server.start();
     repeat(audit::run);
-    repeat(
-        () -> {
-          snapshot = monitor.next();
-          return SCRAPE_INTERVAL;
-        });
+    repeat(() -> {
+      snapshot = monitor.next();
+      return SCRAPE_INTERVAL;
+    });
   }
 
   @FunctionalInterface
@@ -96,16 +95,15 @@ public final class LivePage implements AutoCloseable {
   }
 
   private void repeat(Periodic task) {
-    threads.execute(
-        () -> {
-          try {
-            while (!threads.isShutdown()) {
-              Thread.sleep(task.run());
-            }
-          } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        while (!threads.isShutdown()) {
+          Thread.sleep(task.run());
+        }
+      } catch (InterruptedException closing) {
+        Thread.currentThread().interrupt();
+      }
+    });
   }
 
   public String url() {
@@ -173,14 +171,13 @@ public final class LivePage implements AutoCloseable {
   private String state(boolean isLast) {
     List<OrderView> orders =
         answers.latest().stream()
-            .map(
-                answer ->
-                    new OrderView(
-                        answer.order().getId(),
-                        answer.result().name(),
-                        Pricing.cents(answer.order()),
-                        Pricing.usesWallet(answer.order()),
-                        Pricing.needsApproval(answer.order())))
+            .map(answer ->
+                new OrderView(
+                    answer.order().getId(),
+                    answer.result().name(),
+                    Pricing.cents(answer.order()),
+                    Pricing.usesWallet(answer.order()),
+                    Pricing.needsApproval(answer.order())))
             .toList();
     return new Gson()
         .toJson(

@@ -57,13 +57,12 @@ public record Metrics(Map<String, Double> series) {
   OptionalDouble quantile(double quantile, String histogram, String... labels) {
     NavigableMap<Double, Double> buckets = new TreeMap<>();
     matching(histogram + "_bucket", labels)
-        .forEach(
-            one -> {
-              Matcher bound = BOUND.matcher(one.getKey());
-              if (bound.find()) {
-                buckets.merge(number(bound.group(1)), one.getValue(), Double::sum);
-              }
-            });
+        .forEach(one -> {
+          Matcher bound = BOUND.matcher(one.getKey());
+          if (bound.find()) {
+            buckets.merge(number(bound.group(1)), one.getValue(), Double::sum);
+          }
+        });
     double rank = buckets.isEmpty() ? 0 : quantile * buckets.lastEntry().getValue();
     double lower = 0;
     double below = 0;

@@ -145,19 +145,18 @@ final class Monitor {
   private void recordTakeover(Node replica) {
     long pid = replica.pid();
     shop.standing(replica)
-        .ifPresent(
-            replicaStatus -> {
-              long total = replicaStatus.getRecovered();
-              long newTakeovers = total - requireNonNullElse(recoveredByPid.put(pid, total), 0L);
-              if (newTakeovers > 0) {
-                List<Saga> sagas =
-                    replicaStatus.getTakeoversList().stream()
-                        .limit(newTakeovers)
-                        .map(saga -> new Saga(saga.getId(), saga.getLastEventMillis()))
-                        .toList();
-                addEvent("TAKEOVER", replica, Long.toString(newTakeovers), sagas);
-              }
-            });
+        .ifPresent(replicaStatus -> {
+          long total = replicaStatus.getRecovered();
+          long newTakeovers = total - requireNonNullElse(recoveredByPid.put(pid, total), 0L);
+          if (newTakeovers > 0) {
+            List<Saga> sagas =
+                replicaStatus.getTakeoversList().stream()
+                    .limit(newTakeovers)
+                    .map(saga -> new Saga(saga.getId(), saga.getLastEventMillis()))
+                    .toList();
+            addEvent("TAKEOVER", replica, Long.toString(newTakeovers), sagas);
+          }
+        });
   }
 
   private Point point(List<Sample> samples) {

@@ -26,11 +26,10 @@ public final class StatusClient implements AutoCloseable {
   Optional<List<String>> openTransactions(Node replica) throws InterruptedException {
     return get(replica, "/ops/transactions?limit=6")
         .map(page -> JsonParser.parseString(page).getAsJsonObject().getAsJsonArray("transactions"))
-        .map(
-            heads ->
-                heads.asList().stream()
-                    .map(head -> head.getAsJsonObject().get("id").getAsString())
-                    .toList());
+        .map(heads ->
+            heads.asList().stream()
+                .map(head -> head.getAsJsonObject().get("id").getAsString())
+                .toList());
   }
 
   private Optional<String> get(Node node, String path) throws InterruptedException {

@@ -41,12 +41,9 @@ final class WalletPayment implements AutoCloseable {
     var payment = GrpcParticipant.of(PaymentGrpc.newBlockingStub(paymentService));
     giftCard =
         Wallet.named(Wallet.GIFT_CARD)
-            .calls(
-                (ref, charge) ->
-                    payment.call(
-                        ref,
-                        settings.get().callTimeout(),
-                        stub -> stub.giftCard(charge).toByteArray()))
+            .calls((ref, charge) ->
+                payment.call(
+                    ref, settings.get().callTimeout(), stub -> stub.giftCard(charge).toByteArray()))
             .guarded();
     points = Wallet.participant(Wallet.POINTS, database).guarded();
     tcc = TccCoordinator.share(log, TccConfig.defaults().withRuntime(config), giftCard, points);

@@ -92,12 +92,11 @@ final class IdempotentCalls {
   /** Returns the transaction branch of the current gRPC call, or fails with INVALID_ARGUMENT. */
   static BranchRef branch() {
     return TxGrpc.current()
-        .orElseThrow(
-            () ->
-                Status.INVALID_ARGUMENT
-                    .withDescription(
-                        "the call has no branch headers; call this method from a saga step")
-                    .asRuntimeException());
+        .orElseThrow(() ->
+            Status.INVALID_ARGUMENT
+                .withDescription(
+                    "the call has no branch headers; call this method from a saga step")
+                .asRuntimeException());
   }
 
   static void sleep(Duration time) {

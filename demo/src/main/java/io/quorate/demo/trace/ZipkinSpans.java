@@ -61,13 +61,12 @@ final class ZipkinSpans {
     json.put(
         "annotations",
         span.getEventsList().stream()
-            .map(
-                event ->
-                    Map.of(
-                        "timestamp",
-                        event.getTimeUnixNano() / 1_000,
-                        "value",
-                        event.getName() + " " + tags(event.getAttributesList())))
+            .map(event ->
+                Map.of(
+                    "timestamp",
+                    event.getTimeUnixNano() / 1_000,
+                    "value",
+                    event.getName() + " " + tags(event.getAttributesList())))
             .toList());
     return json;
   }

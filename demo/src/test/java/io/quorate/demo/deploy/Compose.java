@@ -35,9 +35,8 @@ final class Compose {
     variables.put("SHOP_JAVA_OPTS", "-Xmx128m " + String.join(" ", Command.SHORT_LIVED));
     variables.put("COMPOSE_HTTP_TIMEOUT", Long.toString(COMMAND_MAX.toSeconds()));
     variables.put("SHOP_IMAGE", Containers.image("quorate").asCanonicalNameString());
-    IMAGES.forEach(
-        (name, variable) ->
-            variables.put(variable, System.getProperty("quorate.image." + name, "")));
+    IMAGES.forEach((name, variable) ->
+        variables.put(variable, System.getProperty("quorate.image." + name, "")));
   }
 
   /** Returns the host and port at which the gateway is published. */

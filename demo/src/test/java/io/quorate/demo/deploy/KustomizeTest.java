@@ -111,18 +111,17 @@ final class KustomizeTest {
     RuntimeConfig coordinator = RuntimeConfig.defaults();
 
     assertThat(grace).containsOnlyKeys(REPLICATED);
-    grace.forEach(
-        (name, period) -> {
-          Duration drain =
-              switch (name) {
-                case "gateway" ->
-                    seconds(shutdown.group(1)).plus(seconds(shutdown.group(2))).plus(GATEWAY_LOOPS);
-                case "order" ->
-                    SERVICE_DRAIN.plus(coordinator.closeWait()).plus(coordinator.callGrace());
-                default -> SERVICE_DRAIN;
-              };
-          assertThat(seconds(period)).as(name).isGreaterThan(drain.plus(EXIT));
-        });
+    grace.forEach((name, period) -> {
+      Duration drain =
+          switch (name) {
+            case "gateway" ->
+                seconds(shutdown.group(1)).plus(seconds(shutdown.group(2))).plus(GATEWAY_LOOPS);
+            case "order" ->
+                SERVICE_DRAIN.plus(coordinator.closeWait()).plus(coordinator.callGrace());
+            default -> SERVICE_DRAIN;
+          };
+      assertThat(seconds(period)).as(name).isGreaterThan(drain.plus(EXIT));
+    });
   }
 
   /** This needs its own check, because the API server accepts a selector that matches no pod. */

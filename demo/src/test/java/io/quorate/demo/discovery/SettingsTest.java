@@ -56,14 +56,13 @@ final class SettingsTest {
       CompletableFuture<Settings> changed = new CompletableFuture<>();
       CompletableFuture<Settings> rejected = new CompletableFuture<>();
       var unused =
-          view.onChange(
-              now -> {
-                if (now.rejected().isPresent()) {
-                  rejected.complete(Settings.current(view));
-                } else if (Settings.current(view).connections() == 16) {
-                  changed.complete(Settings.current(view));
-                }
-              });
+          view.onChange(now -> {
+            if (now.rejected().isPresent()) {
+              rejected.complete(Settings.current(view));
+            } else if (Settings.current(view).connections() == 16) {
+              changed.complete(Settings.current(view));
+            }
+          });
       view.first().join();
       Settings.change(registry, Settings.CONNECTIONS, 16);
       // Wait for the first change, because changes that arrive together are coalesced.

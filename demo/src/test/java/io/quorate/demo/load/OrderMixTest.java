@@ -60,14 +60,13 @@ final class OrderMixTest {
   void order_lines_are_sorted_to_prevent_deadlocks() {
     // All orders lock their items in the same sequence: rare items first, then by name.
     assertThat(orders(9))
-        .allSatisfy(
-            order ->
-                assertThat(
-                        order.getLinesList().stream()
-                            .map(line -> line.getSku().startsWith("rare") ? "" : line.getSku())
-                            .toList())
-                    .isSorted()
-                    .doesNotHaveDuplicates());
+        .allSatisfy(order ->
+            assertThat(
+                    order.getLinesList().stream()
+                        .map(line -> line.getSku().startsWith("rare") ? "" : line.getSku())
+                        .toList())
+                .isSorted()
+                .doesNotHaveDuplicates());
   }
 
   @Test

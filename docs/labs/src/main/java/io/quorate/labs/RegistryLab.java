@@ -74,16 +74,14 @@ public final class RegistryLab {
     try (EtcdFake etcd = EtcdFake.start()) {
       RegistryLab lab = new RegistryLab(programs.get());
       try {
-        lab.run(
-            name -> {
-              etcd.advance(TTL.plusMinutes(1));
-              registries.add(
-                  Registry.connect(
-                      EtcdAddress.of(
-                          ClientInterceptors.intercept(etcd.channel(), new WithoutEvents())),
-                      RegistryConfig.defaults().ttl(TTL).timeout(TTL).watchTimeout(TTL)));
-              return new Worker(name, programs.get(), registries.getLast().lock("prices").join());
-            });
+        lab.run(name -> {
+          etcd.advance(TTL.plusMinutes(1));
+          registries.add(
+              Registry.connect(
+                  EtcdAddress.of(ClientInterceptors.intercept(etcd.channel(), new WithoutEvents())),
+                  RegistryConfig.defaults().ttl(TTL).timeout(TTL).watchTimeout(TTL)));
+          return new Worker(name, programs.get(), registries.getLast().lock("prices").join());
+        });
       } finally {
         registries.forEach(Registry::close);
       }

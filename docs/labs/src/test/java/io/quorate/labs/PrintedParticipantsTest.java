@@ -158,15 +158,14 @@ class PrintedParticipantsTest {
     Set<Phase> succeeded = new HashSet<>();
     var participant =
         Participant.named("stock", Integer.class, byte[].class)
-            .calls(
-                (ref, units) -> {
-                  isConfirmed |= ref.phase() == Phase.CONFIRM;
-                  Verdict verdict = stock.perform(ref, units);
-                  if (verdict instanceof Verdict.Ok) {
-                    succeeded.add(ref.phase());
-                  }
-                  return verdict;
-                });
+            .calls((ref, units) -> {
+              isConfirmed |= ref.phase() == Phase.CONFIRM;
+              Verdict verdict = stock.perform(ref, units);
+              if (verdict instanceof Verdict.Ok) {
+                succeeded.add(ref.phase());
+              }
+              return verdict;
+            });
     explore(
         CrashPoints.of(
             TccCoordinator.protocol(TccConfig.defaults(), participant),

@@ -276,19 +276,16 @@ public final class EtcdCluster implements AutoCloseable {
   public void compact() {
     EtcdMember member = running(leader());
     long revision = member.group().read(() -> member.machine().keys().latest().revision()).join();
-    callLeader(
-        group ->
-            group.propose(
-                Command.of(CompactionRequest.newBuilder().setRevision(revision).build())));
+    callLeader(group ->
+        group.propose(Command.of(CompactionRequest.newBuilder().setRevision(revision).build())));
   }
 
   /** Deletes all keys and revokes all leases. The revision is not reset. */
   public void clear() {
     expireLeases();
-    callLeader(
-        group ->
-            group.propose(
-                Command.of(DeleteRangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build())));
+    callLeader(group ->
+        group.propose(
+            Command.of(DeleteRangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build())));
   }
 
   /** Terminates all calls and stops all nodes. Idempotent. */

@@ -118,15 +118,14 @@ class EtcdClusterTest {
         assertThat(left.getGrantedTTL()).isEqualTo(1_000);
         var members = ClusterGrpc.newBlockingStub(client.channel);
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(
-                            members
-                                .memberList(MemberListRequest.getDefaultInstance())
-                                .getMembersList()
-                                .stream()
-                                .flatMap(each -> each.getClientURLsList().stream()))
-                        .isEqualTo(cluster.endpoints()));
+            .untilAsserted(() ->
+                assertThat(
+                        members
+                            .memberList(MemberListRequest.getDefaultInstance())
+                            .getMembersList()
+                            .stream()
+                            .flatMap(each -> each.getClientURLsList().stream()))
+                    .isEqualTo(cluster.endpoints()));
         cluster.expireLeases();
         assertThat(
                 client
@@ -148,9 +147,8 @@ class EtcdClusterTest {
         MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(next).build();
         assertThatThrownBy(() -> otherClient.maintenance().moveLeader(move))
             .hasMessage("FAILED_PRECONDITION: etcdserver: not leader");
-        assertThatThrownBy(
-                () ->
-                    leaderClient.maintenance().moveLeader(move.toBuilder().setTargetID(99).build()))
+        assertThatThrownBy(() ->
+                leaderClient.maintenance().moveLeader(move.toBuilder().setTargetID(99).build()))
             .hasMessage("FAILED_PRECONDITION: etcdserver: bad leader transferee");
         assertThat(leaderClient.maintenance().moveLeader(move)).isNotNull();
         assertThat(otherClient.maintenance().status(StatusRequest.getDefaultInstance()).getLeader())

@@ -118,9 +118,8 @@ class LockTest {
     assertThat(client.elections().leader(election).getKv().getKey()).isEqualTo(leader.getKey());
 
     client.elections().resign(ResignRequest.newBuilder().setLeader(leader).build());
-    assertThatThrownBy(
-            () ->
-                client.elections().proclaim(ProclaimRequest.newBuilder().setLeader(leader).build()))
+    assertThatThrownBy(() ->
+            client.elections().proclaim(ProclaimRequest.newBuilder().setLeader(leader).build()))
         .hasMessage("UNKNOWN: election: not leader");
     assertThatThrownBy(() -> client.elections().resign(ResignRequest.getDefaultInstance()))
         .hasMessage("UNKNOWN: \"leader\" field must be provided");

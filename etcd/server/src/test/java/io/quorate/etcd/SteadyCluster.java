@@ -43,14 +43,13 @@ final class SteadyCluster implements AutoCloseable {
     }
     RaftNode first = members.getFirst().node();
     await("node 1 leads")
-        .until(
-            () -> {
-              Role role = first.role().role();
-              if (role == Role.FOLLOWER || role == Role.PRE_CANDIDATE) {
-                first.campaign();
-              }
-              return role == Role.LEADER;
-            });
+        .until(() -> {
+          Role role = first.role().role();
+          if (role == Role.FOLLOWER || role == Role.PRE_CANDIDATE) {
+            first.campaign();
+          }
+          return role == Role.LEADER;
+        });
   }
 
   private EtcdMember start(long id, Path directory) throws IOException {

@@ -39,19 +39,18 @@ final class Network implements Closeable {
    */
   int proxy(ToIntFunction<Socket> sender, int receiver, int port) throws IOException {
     ServerSocket proxy = listen(proxies);
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            while (true) {
-              Socket socket = proxy.accept();
-              int from = sender.applyAsInt(socket);
-              BooleanSupplier cut = () -> isolated.contains(from) || isolated.contains(receiver);
-              Thread.startVirtualThread(() -> connect(socket, port, cut));
-            }
-          } catch (IOException closed) {
-            // The experiment is over.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        while (true) {
+          Socket socket = proxy.accept();
+          int from = sender.applyAsInt(socket);
+          BooleanSupplier cut = () -> isolated.contains(from) || isolated.contains(receiver);
+          Thread.startVirtualThread(() -> connect(socket, port, cut));
+        }
+      } catch (IOException closed) {
+        // The experiment is over.
+      }
+    });
     return proxy.getLocalPort();
   }
 

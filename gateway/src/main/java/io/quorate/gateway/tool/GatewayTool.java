@@ -110,11 +110,10 @@ public final class GatewayTool {
         Gateway gateway = export == null ? Gateway.start(file) : Gateway.start(file, export)) {
       Runtime.getRuntime()
           .addShutdownHook(
-              new Thread(
-                  () -> {
-                    isEnding.countDown();
-                    await(hasEnded);
-                  }));
+              new Thread(() -> {
+                isEnding.countDown();
+                await(hasEnded);
+              }));
       out.println("gateway: listening on " + gateway.address());
       gateway.routes().forEach(out::println);
       FileTime before = seen;

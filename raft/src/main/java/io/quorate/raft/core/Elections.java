@@ -179,10 +179,9 @@ final class Elections {
         .membership()
         .quorum()
         .without(lost)
-        .vote(
-            node ->
-                granted.contains(node)
-                    ? Ballot.YES
-                    : denied.contains(node) ? Ballot.NO : Ballot.MISSING);
+        .vote(node ->
+            granted.contains(node)
+                ? Ballot.YES
+                : denied.contains(node) ? Ballot.NO : Ballot.MISSING);
   }
 }

@@ -31,16 +31,15 @@ public final class SnapshotExecutor implements Executor {
         Thread.ofPlatform()
             .daemon()
             .name(name)
-            .start(
-                () -> {
-                  slots.acquireUninterruptibly();
-                  held.incrementAndGet();
-                  try {
-                    task.run();
-                  } finally {
-                    release();
-                  }
-                });
+            .start(() -> {
+              slots.acquireUninterruptibly();
+              held.incrementAndGet();
+              try {
+                task.run();
+              } finally {
+                release();
+              }
+            });
   }
 
   private void release() {

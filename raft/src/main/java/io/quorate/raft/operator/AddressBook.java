@@ -182,12 +182,11 @@ final class AddressBook {
   private Map<Long, PeerAddress> overlayOn(Map<Long, PeerAddress> table) {
     configured = table;
     Map<Long, PeerAddress> all = new TreeMap<>(table);
-    learnt.forEach(
-        (id, entry) -> {
-          if (entry.version > 0 ? !isOutdated(entry) : !all.containsKey(id)) {
-            all.put(id, PeerAddress.parse(entry.address));
-          }
-        });
+    learnt.forEach((id, entry) -> {
+      if (entry.version > 0 ? !isOutdated(entry) : !all.containsKey(id)) {
+        all.put(id, PeerAddress.parse(entry.address));
+      }
+    });
     return all;
   }
 
@@ -226,9 +225,8 @@ final class AddressBook {
   List<Entry> entries() {
     Map<Long, Entry> entries = new TreeMap<>();
     all()
-        .forEach(
-            (id, address) ->
-                entries.put(id, new Entry(NodeReport.text(id), address.toString(), 0)));
+        .forEach((id, address) ->
+            entries.put(id, new Entry(NodeReport.text(id), address.toString(), 0)));
     learnt.values().stream()
         .filter(entry -> !isOutdated(entry))
         .forEach(entry -> entries.merge(entry.id(), entry, Entry::newer));

@@ -99,23 +99,22 @@ record GroupDiagnosis(
     List<String> problems = groupProblems(best, failuresTolerated);
     List<GroupReport.Member> members = new ArrayList<>();
     best.members()
-        .forEach(
-            (id, kind) -> {
-              NodeReport node = answers.get(id);
-              PeerAddress address = addresses.get(Long.parseUnsignedLong(id));
-              members.add(
-                  new GroupReport.Member(
-                      id,
-                      address == null ? null : address.toString(),
-                      kind,
-                      node == null ? null : Math.max(0, best.commitIndex() - node.appliedIndex()),
-                      silence(id).orElse(null),
-                      node));
-              String problem = node == null ? missingNodeProblem(id) : nodeProblem(node, kind);
-              if (problem != null) {
-                problems.add("node " + id + " " + problem);
-              }
-            });
+        .forEach((id, kind) -> {
+          NodeReport node = answers.get(id);
+          PeerAddress address = addresses.get(Long.parseUnsignedLong(id));
+          members.add(
+              new GroupReport.Member(
+                  id,
+                  address == null ? null : address.toString(),
+                  kind,
+                  node == null ? null : Math.max(0, best.commitIndex() - node.appliedIndex()),
+                  silence(id).orElse(null),
+                  node));
+          String problem = node == null ? missingNodeProblem(id) : nodeProblem(node, kind);
+          if (problem != null) {
+            problems.add("node " + id + " " + problem);
+          }
+        });
     problems.addAll(identityProblems(best));
     members.sort(Comparator.comparing(member -> new BigInteger(member.id())));
     return new GroupReport(

@@ -106,18 +106,17 @@ final class LeaderCommands {
     nodes
         .addresses()
         .all()
-        .forEach(
-            (other, otherAddress) -> {
-              if (other != request.node()
-                  && otherAddress.equals(address)
-                  && members.containsKey(NodeReport.text(other))) {
-                throw new OperatorException(
-                    Reason.REFUSED,
-                    ("address %s already belongs to node %s; use another address, or remove"
-                            + " that node first")
-                        .formatted(address, NodeReport.text(other)));
-              }
-            });
+        .forEach((other, otherAddress) -> {
+          if (other != request.node()
+              && otherAddress.equals(address)
+              && members.containsKey(NodeReport.text(other))) {
+            throw new OperatorException(
+                Reason.REFUSED,
+                ("address %s already belongs to node %s; use another address, or remove"
+                        + " that node first")
+                    .formatted(address, NodeReport.text(other)));
+          }
+        });
     String probeFailure = probeFailure(request, address, members.containsKey(id));
     nodes.addresses().put(request.node(), address);
     nodes.sendAddresses(

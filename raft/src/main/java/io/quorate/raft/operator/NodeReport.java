@@ -70,11 +70,9 @@ public record NodeReport(
     Map<String, String> followers = new TreeMap<>();
     status
         .followers()
-        .forEach(
-            each ->
-                followers.put(
-                    text(each.node()),
-                    each.active() && each.appeared() ? word(each.state()) : SILENT));
+        .forEach(each ->
+            followers.put(
+                text(each.node()), each.active() && each.appeared() ? word(each.state()) : SILENT));
     Throwable stopped = node.stopped();
     return new NodeReport(
         text(status.self()),

@@ -84,13 +84,12 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
       throw new OperatorException(
           Reason.UNAVAILABLE, "the address of node " + NodeReport.text(node) + " is not known");
     }
-    return Reply.of(
-        () ->
-            port.call(
-                node,
-                address,
-                Request.JSON.encode(request.to(nameOf(node), time)),
-                time.plus(RESPONSE_TIMEOUT)));
+    return Reply.of(() ->
+        port.call(
+            node,
+            address,
+            Request.JSON.encode(request.to(nameOf(node), time)),
+            time.plus(RESPONSE_TIMEOUT)));
   }
 
   NodeReport report(int group, long node, @Nullable PeerAddress address) {
@@ -206,14 +205,13 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
     Map<String, String> failures = new ConcurrentHashMap<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (String id : ids) {
-        threads.execute(
-            () -> {
-              try {
-                task.accept(Long.parseUnsignedLong(id));
-              } catch (RuntimeException e) {
-                failures.put(id, String.valueOf(e.getMessage()));
-              }
-            });
+        threads.execute(() -> {
+          try {
+            task.accept(Long.parseUnsignedLong(id));
+          } catch (RuntimeException e) {
+            failures.put(id, String.valueOf(e.getMessage()));
+          }
+        });
       }
     }
     return failures;

@@ -146,23 +146,21 @@ public final class OperatorService implements AutoCloseable {
    */
   private static CompletableFuture<Boolean> isReady(RaftNode node) {
     return node.status()
-        .thenCompose(
-            now ->
-                now.leader() == 0 || now.inDoubt()
-                    ? CompletableFuture.completedFuture(false)
-                    : node.read(() -> true));
+        .thenCompose(now ->
+            now.leader() == 0 || now.inDoubt()
+                ? CompletableFuture.completedFuture(false)
+                : node.read(() -> true));
   }
 
   private boolean holdsForAll(Function<RaftNode, CompletableFuture<Boolean>> check) {
     List<CompletableFuture<Boolean>> results =
         nodes.joined().stream()
-            .map(
-                node ->
-                    check
-                        .apply(node)
-                        .exceptionally(refused -> false)
-                        .completeOnTimeout(
-                            false, Nodes.RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+            .map(node ->
+                check
+                    .apply(node)
+                    .exceptionally(refused -> false)
+                    .completeOnTimeout(
+                        false, Nodes.RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
             .toList();
     return results.stream().allMatch(CompletableFuture::join);
   }

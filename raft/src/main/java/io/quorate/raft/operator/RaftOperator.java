@@ -91,11 +91,9 @@ public final class RaftOperator {
                 timeout.toMillis(),
                 null,
                 List.of()));
-    return Reply.of(
-        () ->
-            service.apply(
-                request,
-                MARGIN.plus(command == Command.STATUS ? Nodes.RESPONSE_TIMEOUT : timeout)));
+    return Reply.of(() ->
+        service.apply(
+            request, MARGIN.plus(command == Command.STATUS ? Nodes.RESPONSE_TIMEOUT : timeout)));
   }
 
   /**

@@ -87,11 +87,10 @@ final class ReportText {
         Stream.concat(Stream.of(columns), members.stream().map(ReportText::cells)).toList();
     String format =
         IntStream.range(0, columns.size())
-            .mapToObj(
-                column ->
-                    "%-"
-                        + rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(1)
-                        + "s")
+            .mapToObj(column ->
+                "%-"
+                    + rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(1)
+                    + "s")
             .collect(Collectors.joining("  "));
     return rows.stream()
         .map(row -> format.formatted(row.toArray()).stripTrailing())

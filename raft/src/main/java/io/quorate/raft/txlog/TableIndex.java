@@ -103,10 +103,8 @@ final class TableIndex {
    */
   List<TxId> list(Set<Status> statuses, @Nullable TxId after, int limit) {
     return statuses.stream()
-        .flatMap(
-            status ->
-                (after == null ? of(status) : of(status).tailSet(after, false))
-                    .stream().limit(limit))
+        .flatMap(status ->
+            (after == null ? of(status) : of(status).tailSet(after, false)).stream().limit(limit))
         .sorted()
         .limit(limit)
         .toList();

@@ -90,10 +90,9 @@ class CommitTest {
     // (b) Node 5 wins with the votes of 3 and 4, but replicates nothing.
     group.cut(envelope -> envelope.to() == 2);
     group.advance(Duration.ofSeconds(1));
-    group.cut(
-        envelope ->
-            envelope.to() == 2
-                || (envelope.from() == 5 && envelope.message() instanceof Message.Append));
+    group.cut(envelope ->
+        envelope.to() == 2
+            || (envelope.from() == 5 && envelope.message() instanceof Message.Append));
     group.node(5).step(new Input.Campaign());
     group.settle();
     assertThat(group.leader()).isNotNull().extracting(CoreNode::id).isEqualTo(5L);
@@ -121,12 +120,11 @@ class CommitTest {
     // (c) Node 1 is back, wins with 2 and 3, and its old entry reaches a majority.
     group.heal();
     group.node(1).restart();
-    group.cut(
-        envelope ->
-            envelope.to() > 3
-                || (envelope.from() == 1
-                    && envelope.message() instanceof Message.Append append
-                    && append.lastIndex() > base + 1));
+    group.cut(envelope ->
+        envelope.to() > 3
+            || (envelope.from() == 1
+                && envelope.message() instanceof Message.Append append
+                && append.lastIndex() > base + 1));
     group.now += Duration.ofSeconds(2).toNanos();
     // The first campaign only updates node 1 to the current term.
     group.elect(1).elect(1);

@@ -130,11 +130,10 @@ class InDoubtRecoveryTest {
   @Test
   void a_node_recovers_despite_a_delayed_acknowledgement_of_an_entry_it_lost() {
     CoreCluster group = CoreCluster.of(3).elect(1);
-    group.cut(
-        envelope ->
-            envelope.to() == 3
-                || envelope.from() == 3
-                || envelope.message() instanceof Message.AppendAck);
+    group.cut(envelope ->
+        envelope.to() == 3
+            || envelope.from() == 3
+            || envelope.message() instanceof Message.AppendAck);
     group.propose(1, 1).settle();
     CoreCluster.Envelope late = new CoreCluster.Envelope(2, 1, new Message.AppendAck(1, 2, 1, 1));
 
@@ -195,11 +194,10 @@ class InDoubtRecoveryTest {
     group
         .nodes
         .values()
-        .forEach(
-            node -> {
-              node.crash();
-              node.start(node.id() != 1);
-            });
+        .forEach(node -> {
+          node.crash();
+          node.start(node.id() != 1);
+        });
 
     group.advance(Duration.ofSeconds(10));
     assertThat(group.leader()).isNull();

@@ -272,11 +272,10 @@ class ReconfigurationTest {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.add(4, SnapshotMark.beginning(Membership.NONE));
     group.change(1, LEARN_4).settle();
-    group.cut(
-        envelope ->
-            envelope.message() instanceof Message.AppendAck
-                && envelope.to() == 1
-                && envelope.from() != 1);
+    group.cut(envelope ->
+        envelope.message() instanceof Message.AppendAck
+            && envelope.to() == 1
+            && envelope.from() != 1);
     group.change(1, ADD_4).settle();
     assertThat(group.node(2).status().membership().isJoint()).isTrue();
     group.node(1).crash();

@@ -51,15 +51,13 @@ class EventLoopTest {
   /** Returns the thread that ran the turn; {@code task} runs only if that is the caller. */
   private Thread lend(Runnable task) {
     CompletableFuture<Thread> runner = new CompletableFuture<>();
-    loop.lend(
-        () ->
-            loop.execute(
-                () -> {
-                  if (Thread.currentThread().equals(caller)) {
-                    task.run();
-                  }
-                  runner.complete(Thread.currentThread());
-                }));
+    loop.lend(() ->
+        loop.execute(() -> {
+          if (Thread.currentThread().equals(caller)) {
+            task.run();
+          }
+          runner.complete(Thread.currentThread());
+        }));
     return runner.join();
   }
 
@@ -76,11 +74,10 @@ class EventLoopTest {
   void a_nested_task_runs_after_the_current_task() {
     List<String> order = new ArrayList<>();
 
-    runOnCallerThread(
-        () -> {
-          loop.lend(() -> loop.execute(() -> order.add("inner")));
-          order.add("outer");
-        });
+    runOnCallerThread(() -> {
+      loop.lend(() -> loop.execute(() -> order.add("inner")));
+      order.add("outer");
+    });
 
     assertThat(order).containsExactly("outer", "inner");
   }
@@ -89,11 +86,10 @@ class EventLoopTest {
   void a_busy_loop_runs_its_tasks_itself() {
     CountDownLatch busy = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
-    loop.execute(
-        () -> {
-          busy.countDown();
-          block(go);
-        });
+    loop.execute(() -> {
+      busy.countDown();
+      block(go);
+    });
     block(busy);
     CompletableFuture<Thread> ran = new CompletableFuture<>();
 
@@ -137,11 +133,10 @@ class EventLoopTest {
     List<Runnable> never = new CopyOnWriteArrayList<>();
     try (EventLoop pulsing = withStandIn(Duration.ofMillis(1), never::add)) {
       await()
-          .until(
-              () -> {
-                CompletableFuture.runAsync(() -> {}, pulsing).join();
-                return !never.isEmpty();
-              });
+          .until(() -> {
+            CompletableFuture.runAsync(() -> {}, pulsing).join();
+            return !never.isEmpty();
+          });
       CompletableFuture.runAsync(() -> {}, pulsing).join();
       never.forEach(Runnable::run); // The delayed turns find an empty queue.
     }
@@ -178,17 +173,16 @@ class EventLoopTest {
       boolean lends = i % 2 == 0;
       callers.add(
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    for (int n = 0; n < TASKS; n++) {
-                      Runnable submit = () -> pulsing.execute(() -> tasks[0]++);
-                      if (lends) {
-                        pulsing.lend(submit);
-                      } else {
-                        submit.run();
-                      }
-                    }
-                  }));
+              .start(() -> {
+                for (int n = 0; n < TASKS; n++) {
+                  Runnable submit = () -> pulsing.execute(() -> tasks[0]++);
+                  if (lends) {
+                    pulsing.lend(submit);
+                  } else {
+                    submit.run();
+                  }
+                }
+              }));
     }
     for (Thread each : callers) {
       each.join();

@@ -69,11 +69,10 @@ class MembershipVectorsTest {
       next.putIfAbsent(node, Math.max(lastIndex, 1));
     }
     List<String> output = new ArrayList<>(List.of(membership.toString()));
-    next.forEach(
-        (node, at) ->
-            output.add(
-                "%d: StateProbe match=0 next=%d%s"
-                    .formatted(node, at, membership.isLearner(node) ? " learner" : "")));
+    next.forEach((node, at) ->
+        output.add(
+            "%d: StateProbe match=0 next=%d%s"
+                .formatted(node, at, membership.isLearner(node) ? " learner" : "")));
     return output;
   }
 

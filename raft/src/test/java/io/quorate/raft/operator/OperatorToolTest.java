@@ -139,11 +139,10 @@ final class OperatorToolTest {
     PrintStream out = new PrintStream(printed, true, UTF_8);
     List<String> words =
         Stream.of(command.split(" ", -1))
-            .map(
-                word ->
-                    word.startsWith("@")
-                        ? node(Integer.parseInt(word.substring(1))).address.toString()
-                        : word)
+            .map(word ->
+                word.startsWith("@")
+                    ? node(Integer.parseInt(word.substring(1))).address.toString()
+                    : word)
             .toList();
     return OperatorTool.run(words, Map.of(), out, out) + " " + printed.toString(UTF_8).strip();
   }
@@ -178,20 +177,18 @@ final class OperatorToolTest {
   private static void blockConsensusThread(RaftNode node, CompletableFuture<Void> until) {
     Thread caller = Thread.currentThread();
     await()
-        .until(
-            () -> {
-              CompletableFuture<Boolean> isElsewhere = new CompletableFuture<>();
-              var unused =
-                  node.status()
-                      .thenRun(
-                          () -> {
-                            isElsewhere.complete(!Thread.currentThread().equals(caller));
-                            if (isElsewhere.join()) {
-                              until.join();
-                            }
-                          });
-              return isElsewhere.join();
-            });
+        .until(() -> {
+          CompletableFuture<Boolean> isElsewhere = new CompletableFuture<>();
+          var unused =
+              node.status()
+                  .thenRun(() -> {
+                    isElsewhere.complete(!Thread.currentThread().equals(caller));
+                    if (isElsewhere.join()) {
+                      until.join();
+                    }
+                  });
+          return isElsewhere.join();
+        });
   }
 
   /** Runs a command on node {@code at} while node {@code late} is temporarily unresponsive. */

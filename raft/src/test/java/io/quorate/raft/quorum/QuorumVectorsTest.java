@@ -24,13 +24,12 @@ class QuorumVectorsTest {
       JointQuorum swapped = quorum(each, "cfgj", "cfg");
       List<String> answers =
           Stream.of(quorum, swapped)
-              .map(
-                  q ->
-                      switch (each.command()) {
-                        case "committed" -> committed(q, each);
-                        case "vote" -> vote(q, each);
-                        default -> throw new AssertionError(each.toString());
-                      })
+              .map(q ->
+                  switch (each.command()) {
+                    case "committed" -> committed(q, each);
+                    case "vote" -> vote(q, each);
+                    default -> throw new AssertionError(each.toString());
+                  })
               .toList();
       assertThat(answers).as(each.toString()).containsOnly(each.expected().getLast());
     }
@@ -70,24 +69,22 @@ class QuorumVectorsTest {
   private static String committed(JointQuorum quorum, Case each) {
     Map<Long, String> indexes = byNode(each, "idx");
     long committed =
-        quorum.committed(
-            node -> {
-              String index = indexes.getOrDefault(node, "_");
-              return index.equals("_") ? 0 : Long.parseLong(index);
-            });
+        quorum.committed(node -> {
+          String index = indexes.getOrDefault(node, "_");
+          return index.equals("_") ? 0 : Long.parseLong(index);
+        });
     return committed == Long.MAX_VALUE ? "<empty majority quorum>∞" : Long.toString(committed);
   }
 
   private static String vote(JointQuorum quorum, Case each) {
     Map<Long, String> votes = byNode(each, "votes");
     VoteResult result =
-        quorum.vote(
-            node ->
-                switch (votes.getOrDefault(node, "_")) {
-                  case "y" -> Ballots.Ballot.YES;
-                  case "n" -> Ballots.Ballot.NO;
-                  default -> Ballots.Ballot.MISSING;
-                });
+        quorum.vote(node ->
+            switch (votes.getOrDefault(node, "_")) {
+              case "y" -> Ballots.Ballot.YES;
+              case "n" -> Ballots.Ballot.NO;
+              default -> Ballots.Ballot.MISSING;
+            });
     return switch (result) {
       case WON -> "VoteWon";
       case LOST -> "VoteLost";

@@ -180,10 +180,9 @@ final class SessionClientTest {
     SessionClient client = open();
     CompletableFuture<Void> gate = fillWindow(client);
     var queued = Stream.generate(() -> client.submit(new byte[1])).limit(200).toList();
-    faults.add(
-        command -> {
-          throw new AssertionError("broken");
-        });
+    faults.add(command -> {
+      throw new AssertionError("broken");
+    });
     gate.complete(null);
 
     assertThat(queued.getFirst().exceptionNow()).hasMessage("broken");
@@ -240,12 +239,11 @@ final class SessionClientTest {
         .isInstanceOfSatisfying(
             SessionExpiredException.class, e -> assertThat(e.mayHaveBeenApplied()).isFalse());
     faults.add(losesResponse());
-    faults.add(
-        command -> {
-          SessionClient third = open();
-          assertThat(third.session()).isPositive();
-          return CompletableFuture.failedFuture(refused());
-        });
+    faults.add(command -> {
+      SessionClient third = open();
+      assertThat(third.session()).isPositive();
+      return CompletableFuture.failedFuture(refused());
+    });
     assertThat(failure(second.call(new byte[1])))
         .isInstanceOfSatisfying(
             SessionExpiredException.class, e -> assertThat(e.mayHaveBeenApplied()).isTrue());

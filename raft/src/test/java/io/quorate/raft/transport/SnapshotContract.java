@@ -105,14 +105,13 @@ public abstract class SnapshotContract {
     CountDownLatch gone = new CountDownLatch(1);
     second.sinks =
         message ->
-            copy.sink(
-                offset -> {
-                  if (offset >= BYTES / 2) {
-                    half.countDown();
-                    blockUntil(gone);
-                    throw new IOException("the node is going down");
-                  }
-                });
+            copy.sink(offset -> {
+              if (offset >= BYTES / 2) {
+                half.countDown();
+                blockUntil(gone);
+                throw new IOException("the node is going down");
+              }
+            });
     CompletableFuture<Boolean> outcome = one.sendSnapshot(6, 2, INSTALL, original.source());
     assertThat(awaitLatch(half)).isTrue();
     CompletableFuture<Void> closing = CompletableFuture.runAsync(two::close);
@@ -155,10 +154,9 @@ public abstract class SnapshotContract {
   void a_transfer_fails_if_the_receiver_cannot_store_it() throws Exception {
     second.sinks =
         message ->
-            copy.sink(
-                offset -> {
-                  throw new IOException("no space");
-                });
+            copy.sink(offset -> {
+              throw new IOException("no space");
+            });
     assertThat(sent(original)).isFalse();
     assertThat(awaitLatch(copy.aborted)).isTrue();
     second.sinks =
@@ -243,11 +241,10 @@ public abstract class SnapshotContract {
     CountDownLatch proceed = new CountDownLatch(1);
     second.sinks =
         message ->
-            copy.sink(
-                offset -> {
-                  begun.countDown();
-                  blockUntil(proceed);
-                });
+            copy.sink(offset -> {
+              begun.countDown();
+              blockUntil(proceed);
+            });
     CompletableFuture<Boolean> outcome = one.sendSnapshot(6, 2, INSTALL, original.source());
     assertThat(awaitLatch(begun)).isTrue();
     assertThat(sent(MemorySnapshot.of(new byte[10]))).isFalse();

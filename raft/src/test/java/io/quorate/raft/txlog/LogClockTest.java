@@ -21,15 +21,14 @@ final class LogClockTest {
   }
 
   private Instant now(LogClock clock, boolean committed) {
-    return clock.now(
-        reading -> {
-          commitAttempts.incrementAndGet();
-          if (committed) {
-            clock.committed(reading);
-            return CompletableFuture.completedFuture("");
-          }
-          return CompletableFuture.failedFuture(new IllegalStateException("away"));
-        });
+    return clock.now(reading -> {
+      commitAttempts.incrementAndGet();
+      if (committed) {
+        clock.committed(reading);
+        return CompletableFuture.completedFuture("");
+      }
+      return CompletableFuture.failedFuture(new IllegalStateException("away"));
+    });
   }
 
   @Test

@@ -117,9 +117,8 @@ class InteractionVectorsTest {
         details.append(String.join("\n", found.wire));
       }
     }
-    state.forEach(
-        (name, verdict) ->
-            System.out.printf("%-40s %s; wire: %s%n", name, verdict, wire.get(name)));
+    state.forEach((name, verdict) ->
+        System.out.printf("%-40s %s; wire: %s%n", name, verdict, wire.get(name)));
     assertThat(state).as(details.toString()).isEqualTo(STATE).hasSize(28);
     WIRE.forEach(
         (name, verdict) -> assertThat(wire).as(details.toString()).containsEntry(name, verdict));

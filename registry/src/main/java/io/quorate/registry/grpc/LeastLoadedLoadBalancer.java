@@ -117,27 +117,25 @@ final class LeastLoadedLoadBalancer extends LoadBalancer {
     List<Server> removed = new ArrayList<>();
     servers
         .entrySet()
-        .removeIf(
-            each -> {
-              boolean isRemoved = !wanted.containsKey(each.getKey());
-              if (isRemoved) {
-                removed.add(each.getValue());
-              }
-              return isRemoved;
-            });
-    List<Server> added = new ArrayList<>();
-    wanted.forEach(
-        (addresses, group) -> {
-          Server server = servers.get(addresses);
-          if (server == null) {
-            server = new Server(group, isRunning);
-            servers.put(addresses, server);
-            added.add(server);
+        .removeIf(each -> {
+          boolean isRemoved = !wanted.containsKey(each.getKey());
+          if (isRemoved) {
+            removed.add(each.getValue());
           }
-          Instance instance = group.getAttributes().get(RegistryNameResolver.INSTANCE);
-          server.weight = instance == null ? 1 : instance.weight();
-          server.zone = instance == null ? "" : instance.zone();
+          return isRemoved;
         });
+    List<Server> added = new ArrayList<>();
+    wanted.forEach((addresses, group) -> {
+      Server server = servers.get(addresses);
+      if (server == null) {
+        server = new Server(group, isRunning);
+        servers.put(addresses, server);
+        added.add(server);
+      }
+      Instance instance = group.getAttributes().get(RegistryNameResolver.INSTANCE);
+      server.weight = instance == null ? 1 : instance.weight();
+      server.zone = instance == null ? "" : instance.zone();
+    });
     for (Server each : added) {
       each.subchannel.start(each);
     }

@@ -66,13 +66,12 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
     if (!isStream) {
       call.halfClose();
     }
-    return listener.response.whenComplete(
-        (value, failed) -> {
-          listener.limit.cancel();
-          if (isStream && failed == null) {
-            halfClose(call);
-          }
-        });
+    return listener.response.whenComplete((value, failed) -> {
+      listener.limit.cancel();
+      if (isStream && failed == null) {
+        halfClose(call);
+      }
+    });
   }
 
   private void cancelAfter(Duration timeout, ClientCall<?, ?> call, BooleanSupplier staysOpen) {
@@ -104,16 +103,13 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
   /** A proxy may close a call with OK although it has delivered no response. */
   @Override
   public void onClose(Status status, Metadata trailers) {
-    loop.execute(
-        () -> {
-          if (!response.isDone()) {
-            response.completeExceptionally(
-                (status.isOk()
-                        ? Status.INTERNAL.withDescription("no response")
-                        : restoreCode(status))
-                    .asRuntimeException(trailers));
-          }
-        });
+    loop.execute(() -> {
+      if (!response.isDone()) {
+        response.completeExceptionally(
+            (status.isOk() ? Status.INTERNAL.withDescription("no response") : restoreCode(status))
+                .asRuntimeException(trailers));
+      }
+    });
   }
 
   /** Restores the status code of an error, since etcd's grpc-proxy forwards only the message. */

@@ -235,13 +235,12 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
 
   @Override
   public void onMessage(WatchResponse response) {
-    loop.execute(
-        () -> {
-          if (!isEnded) {
-            receive(response);
-            sendCreations();
-          }
-        });
+    loop.execute(() -> {
+      if (!isEnded) {
+        receive(response);
+        sendCreations();
+      }
+    });
     call.request(1);
   }
 
@@ -317,17 +316,16 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   /** A stream that etcd closes with OK has failed too: it delivers no further events. */
   @Override
   public void onClose(Status status, Metadata trailers) {
-    loop.execute(
-        () -> {
-          if (!isEnded) {
-            isEnded = true;
-            timer.cancel();
-            fail(
-                status.isOk()
-                    ? Status.UNAVAILABLE.withDescription("etcd has closed the watch stream")
-                    : status);
-          }
-        });
+    loop.execute(() -> {
+      if (!isEnded) {
+        isEnded = true;
+        timer.cancel();
+        fail(
+            status.isOk()
+                ? Status.UNAVAILABLE.withDescription("etcd has closed the watch stream")
+                : status);
+      }
+    });
   }
 
   private void fail(Status status) {

@@ -40,11 +40,9 @@ public final class SimulatedBalancing extends LoadBalancerProvider implements Au
     }
     if (config instanceof Map<?, ?> settings) {
       Map<Object, Object> copy = new HashMap<>();
-      settings.forEach(
-          (key, value) ->
-              copy.put(
-                  key.equals(LeastLoadedLoadBalancerProvider.NAME) ? name : key,
-                  substituteIn(value)));
+      settings.forEach((key, value) ->
+          copy.put(
+              key.equals(LeastLoadedLoadBalancerProvider.NAME) ? name : key, substituteIn(value)));
       return copy;
     }
     return config;

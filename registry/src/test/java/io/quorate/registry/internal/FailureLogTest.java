@@ -34,11 +34,10 @@ final class FailureLogTest {
 
   private List<String> lines() {
     return events.stream()
-        .map(
-            each ->
-                each.getLevel()
-                    + " "
-                    + MessageFormatter.basicArrayFormat(each.getMessage(), each.getArgumentArray()))
+        .map(each ->
+            each.getLevel()
+                + " "
+                + MessageFormatter.basicArrayFormat(each.getMessage(), each.getArgumentArray()))
         .toList();
   }
 

@@ -60,10 +60,9 @@ class InvocationTest {
             List.of("list", "--user", "root"), "--user: no password (expected: ",
             List.of("list", "--cert", "a.pem"), "--cert and --key must be given together",
             List.of("list", "--cacert", "/no/such/file"), "--cacert: /no/such/file cannot be read");
-    wrong.forEach(
-        (arguments, message) ->
-            assertThatThrownBy(() -> parse(Map.of(), arguments.toArray(String[]::new)))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith(message));
+    wrong.forEach((arguments, message) ->
+        assertThatThrownBy(() -> parse(Map.of(), arguments.toArray(String[]::new)))
+            .isInstanceOf(IllegalArgumentException.class)
+            .hasMessageStartingWith(message));
   }
 }

@@ -31,15 +31,14 @@ final class ConfiguredRateLimits implements RateLimits {
   void refresh() {
     Map<String, Limit> next = new TreeMap<>();
     StrictBinding.map(environment, PREFIX, RateLimitProperties.class)
-        .forEach(
-            (name, values) -> {
-              Limit known = limits.get(name);
-              next.put(
-                  name,
-                  known != null && known.values().equals(values)
-                      ? known
-                      : StrictBinding.validated(PREFIX + "." + name, () -> create(values)));
-            });
+        .forEach((name, values) -> {
+          Limit known = limits.get(name);
+          next.put(
+              name,
+              known != null && known.values().equals(values)
+                  ? known
+                  : StrictBinding.validated(PREFIX + "." + name, () -> create(values)));
+        });
     limits = next;
   }
 

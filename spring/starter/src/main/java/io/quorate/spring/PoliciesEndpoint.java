@@ -26,10 +26,8 @@ final class PoliciesEndpoint {
     Map<String, Object> all = new TreeMap<>();
     policies
         .all()
-        .forEach(
-            (name, policy) ->
-                all.put(
-                    name, Map.of("status", policy.status(), "config", policy.config().toString())));
+        .forEach((name, policy) ->
+            all.put(name, Map.of("status", policy.status(), "config", policy.config().toString())));
     return all;
   }
 }

@@ -53,14 +53,13 @@ public final class SagaTester {
    */
   public <T> T callAsStep(String id, String step, Phase phase, Callable<T> code) {
     BranchRef ref = new BranchRef(new TxId(id), step, phase, 1, EPOCH, startedAt);
-    return InMemorySagas.detached(
-        () -> {
-          try (Attempt attempt = Attempt.ofStep(ref, new Check.Unchecked())) {
-            return attempt.call(code);
-          } catch (Exception thrown) {
-            throw new CompletionException(thrown);
-          }
-        });
+    return InMemorySagas.detached(() -> {
+      try (Attempt attempt = Attempt.ofStep(ref, new Check.Unchecked())) {
+        return attempt.call(code);
+      } catch (Exception thrown) {
+        throw new CompletionException(thrown);
+      }
+    });
   }
 
   /** Runs code without a result like {@link #callAsStep}. */

@@ -59,10 +59,8 @@ final class AlertRules {
                 FILE,
                 interval.toSeconds(),
                 series.entrySet().stream()
-                    .map(
-                        each ->
-                            "{series: '%s', values: '%s'}"
-                                .formatted(each.getKey(), each.getValue()))
+                    .map(each ->
+                        "{series: '%s', values: '%s'}".formatted(each.getKey(), each.getValue()))
                     .collect(joining(", ")),
                 by.toSeconds(),
                 Stream.of(alerts)

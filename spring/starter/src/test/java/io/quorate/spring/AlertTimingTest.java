@@ -120,14 +120,11 @@ final class AlertTimingTest {
     for (long left = duration.dividedBy(interval); left > 0; left--) {
       String before = "_ ".repeat(orders);
       AlertRules.scrape(registry, 0)
-          .forEach(
-              (name, value) -> {
-                if (!name.contains("_bucket")) {
-                  series
-                      .computeIfAbsent(name, key -> new StringBuilder(before))
-                      .append(value + " ");
-                }
-              });
+          .forEach((name, value) -> {
+            if (!name.contains("_bucket")) {
+              series.computeIfAbsent(name, key -> new StringBuilder(before)).append(value + " ");
+            }
+          });
       TxId id = new TxId("order/" + orders);
       meters.on(new TxEvent.Began(id, saga.id()));
       sagas.run(saga, id, orders++);

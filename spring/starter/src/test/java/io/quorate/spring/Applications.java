@@ -60,13 +60,12 @@ final class Applications implements AutoCloseable {
     SecurityFilterChain security(HttpSecurity http) {
       return http.csrf(csrf -> csrf.disable())
           .httpBasic(Customizer.withDefaults())
-          .authorizeHttpRequests(
-              requests ->
-                  requests
-                      .requestMatchers("/actuator/**", "/quorate/**")
-                      .authenticated()
-                      .anyRequest()
-                      .permitAll())
+          .authorizeHttpRequests(requests ->
+              requests
+                  .requestMatchers("/actuator/**", "/quorate/**")
+                  .authenticated()
+                  .anyRequest()
+                  .permitAll())
           .build();
     }
   }

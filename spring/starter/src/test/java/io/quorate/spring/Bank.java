@@ -263,23 +263,21 @@ class Bank {
   @Bean
   FilterRegistrationBean<Filter> gate() {
     FilterRegistrationBean<Filter> gate =
-        new FilterRegistrationBean<>(
-            (request, response, chain) -> {
-              switch (String.valueOf(request.getParameter("gate"))) {
-                case "envelope" -> {
-                  response.getWriter().write("{\"code\":401}");
-                  response.getWriter().close();
-                }
-                case "silent" -> {}
-                case "throws" -> throw new IllegalStateException("gate");
-                case "forward" ->
-                    request.getRequestDispatcher("/welcome").forward(request, response);
-                case "409", "403" ->
-                    ((HttpServletResponse) response)
-                        .sendError(Integer.parseInt(request.getParameter("gate")));
-                default -> chain.doFilter(request, response);
-              }
-            });
+        new FilterRegistrationBean<>((request, response, chain) -> {
+          switch (String.valueOf(request.getParameter("gate"))) {
+            case "envelope" -> {
+              response.getWriter().write("{\"code\":401}");
+              response.getWriter().close();
+            }
+            case "silent" -> {}
+            case "throws" -> throw new IllegalStateException("gate");
+            case "forward" -> request.getRequestDispatcher("/welcome").forward(request, response);
+            case "409", "403" ->
+                ((HttpServletResponse) response)
+                    .sendError(Integer.parseInt(request.getParameter("gate")));
+            default -> chain.doFilter(request, response);
+          }
+        });
     gate.setOrder(Ordered.HIGHEST_PRECEDENCE);
     return gate;
   }

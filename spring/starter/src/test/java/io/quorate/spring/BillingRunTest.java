@@ -133,13 +133,12 @@ class BillingRunTest {
       await()
           .atMost(Duration.ofMinutes(20))
           .pollInterval(Duration.ofMillis(100))
-          .until(
-              () -> {
-                String id = "order/" + orders.incrementAndGet();
-                assertThat(sagas.run(order, id, "lamp", Duration.ofMinutes(2)))
-                    .isInstanceOf(Outcome.Done.class);
-                return jdbc.queryForObject("select count(*) from invoice", int.class) == bills;
-              });
+          .until(() -> {
+            String id = "order/" + orders.incrementAndGet();
+            assertThat(sagas.run(order, id, "lamp", Duration.ofMinutes(2)))
+                .isInstanceOf(Outcome.Done.class);
+            return jdbc.queryForObject("select count(*) from invoice", int.class) == bills;
+          });
 
       assertThat(customers)
           .map(customer -> Applications.awaitOutcome(sagas, "bill/2027-01/" + customer))
@@ -168,10 +167,9 @@ class BillingRunTest {
           .pollDelay(Duration.ofSeconds(Scaled.count(0, 5)))
           .pollInterval(Duration.ofMillis(50))
           .atMost(Duration.ofMinutes(20))
-          .until(
-              () ->
-                  invoices.issueCalls() > 4 * bills
-                      || sagas.outcome("bill/2027-01/0").orElseThrow() instanceof Outcome.Undone);
+          .until(() ->
+              invoices.issueCalls() > 4 * bills
+                  || sagas.outcome("bill/2027-01/0").orElseThrow() instanceof Outcome.Undone);
       jdbc.execute("create table invoice (month text, customer int)");
 
       customers.forEach(customer -> Applications.awaitOutcome(sagas, "bill/2027-01/" + customer));

@@ -138,11 +138,10 @@ class BranchResponseTest {
     HttpResponse<String> duplicate = attempt("/charges", "1", "");
 
     assertThat(List.of(first, duplicate))
-        .allSatisfy(
-            response -> {
-              assertThat(response.statusCode()).as(response.body()).isEqualTo(409);
-              assertThat(response.headers().firstValue(TxHeaders.REFUSED)).isPresent();
-            });
+        .allSatisfy(response -> {
+          assertThat(response.statusCode()).as(response.body()).isEqualTo(409);
+          assertThat(response.headers().firstValue(TxHeaders.REFUSED)).isPresent();
+        });
     assertThat(duplicate.body()).isEqualTo(first.body()).contains(reason);
     assertThat(send("/refunds", Phase.CANCEL, body(cents, fault), false).statusCode())
         .isEqualTo(200);
@@ -190,13 +189,9 @@ class BranchResponseTest {
     Bank.Ledger ledger = context.getBean(Bank.Ledger.class);
     SagaTester tester = new SagaTester(List::of, Instant.parse("2100-01-01T00:00:00Z"));
 
-    assertThatThrownBy(
-            () ->
-                tester.callAsStep(
-                    id,
-                    "charge",
-                    Phase.TRY,
-                    () -> ledger.book(new Bank.Charge(id, 1, "swallowed"))))
+    assertThatThrownBy(() ->
+            tester.callAsStep(
+                id, "charge", Phase.TRY, () -> ledger.book(new Bank.Charge(id, 1, "swallowed"))))
         .hasMessage("swallowed");
     assertThatThrownBy(() -> tester.callAsStep(id, "charge", Phase.TRY, ledger::decline))
         .hasMessageContaining("rolled back");

@@ -252,10 +252,9 @@ class BranchTest {
   @Test
   void concurrent_duplicates_take_effect_once_and_get_the_same_response() {
     var responses =
-        Stream.generate(
-                () ->
-                    CompletableFuture.supplyAsync(
-                        () -> call("/hold", Phase.TRY).body(), Thread::startVirtualThread))
+        Stream.generate(() ->
+                CompletableFuture.supplyAsync(
+                    () -> call("/hold", Phase.TRY).body(), Thread::startVirtualThread))
             .limit(8)
             .toList();
 
@@ -326,10 +325,9 @@ class BranchTest {
     assertThat(accounts.debitFor(ref(Phase.TRY), id)).isEqualTo(90);
     assertThatThrownBy(() -> accounts.debit(id))
         .hasMessageContaining("outside a distributed transaction");
-    assertThatThrownBy(
-            () ->
-                bean(TransactionTemplate.class)
-                    .executeWithoutResult(status -> accounts.debitFor(ref(Phase.TRY), id)))
+    assertThatThrownBy(() ->
+            bean(TransactionTemplate.class)
+                .executeWithoutResult(status -> accounts.debitFor(ref(Phase.TRY), id)))
         .hasMessageContaining("called within a transaction");
   }
 

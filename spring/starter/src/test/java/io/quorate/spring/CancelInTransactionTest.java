@@ -66,16 +66,15 @@ class CancelInTransactionTest {
   void the_compensation_runs_once_the_row_is_unlocked(String id) {
     place(id);
     place("other-" + id);
-    transaction.executeWithoutResult(
-        current -> {
-          jdbc.update("update purchase set status = 'cancelling' where id = ?", id);
-          assertThat(sagas.cancel(id, "by the customer")).isEqualTo(Outcome.Direction.BACKWARD);
-          sagas.cancel("other-" + id, "by the customer");
-          assertThat(sagas.outcome("other-" + id)).containsInstanceOf(Outcome.Undone.class);
-          if (id.equals("rollback")) {
-            current.setRollbackOnly();
-          }
-        });
+    transaction.executeWithoutResult(current -> {
+      jdbc.update("update purchase set status = 'cancelling' where id = ?", id);
+      assertThat(sagas.cancel(id, "by the customer")).isEqualTo(Outcome.Direction.BACKWARD);
+      sagas.cancel("other-" + id, "by the customer");
+      assertThat(sagas.outcome("other-" + id)).containsInstanceOf(Outcome.Undone.class);
+      if (id.equals("rollback")) {
+        current.setRollbackOnly();
+      }
+    });
 
     assertThat(status(id)).isEqualTo("cancelled");
     assertThat(status("other-" + id)).isEqualTo("cancelled");
@@ -84,14 +83,13 @@ class CancelInTransactionTest {
   @Test
   void advancing_the_clock_makes_the_calls_outside_the_transaction() {
     place("advance");
-    transaction.executeWithoutResult(
-        current -> {
-          sagas.cancel("advance", "by the customer");
-          assertThat(status("advance")).isEqualTo("placed");
-          context.getBean(TestSagas.class).advance(Duration.ZERO);
-          assertThat(status("advance")).isEqualTo("cancelled");
-          current.setRollbackOnly();
-        });
+    transaction.executeWithoutResult(current -> {
+      sagas.cancel("advance", "by the customer");
+      assertThat(status("advance")).isEqualTo("placed");
+      context.getBean(TestSagas.class).advance(Duration.ZERO);
+      assertThat(status("advance")).isEqualTo("cancelled");
+      current.setRollbackOnly();
+    });
 
     assertThat(status("advance")).isEqualTo("cancelled");
   }

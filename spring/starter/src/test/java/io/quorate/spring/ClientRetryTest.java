@@ -117,12 +117,11 @@ final class ClientRetryTest {
 
   private Outcome<?> upload(ClientKind client, String first, String second) {
     String body = "--%1$s\r\nContent-Disposition: form-data; name=item\r\n\r\n%2$s\r\n--%1$s--\r\n";
-    return run(
-        (call, order) -> {
-          Throwable unused =
-              catchThrowable(() -> clients.post(client, url, body.formatted("one", first)));
-          clients.post(client, url, body.formatted("another", second));
-        });
+    return run((call, order) -> {
+      Throwable unused =
+          catchThrowable(() -> clients.post(client, url, body.formatted("one", first)));
+      clients.post(client, url, body.formatted("another", second));
+    });
   }
 
   private static Outcome<?> run(Step.Work<String> work) {

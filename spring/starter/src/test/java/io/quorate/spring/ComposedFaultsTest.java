@@ -221,14 +221,12 @@ final class ComposedFaultsTest {
     List<Callable<Result>> tasks =
         (only == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(only))
             .mapToObj(Plan::of)
-            .<Callable<Result>>map(
-                plan ->
-                    () -> {
-                      String id = Long.toString(plan.seed());
-                      plan.faults().forEach((phase, faults) -> bank.script(id, phase, faults));
-                      return new Result(
-                          plan, coordinators.run(plan, new TxId(id)), bank.bookings(id));
-                    })
+            .<Callable<Result>>map(plan ->
+                () -> {
+                  String id = Long.toString(plan.seed());
+                  plan.faults().forEach((phase, faults) -> bank.script(id, phase, faults));
+                  return new Result(plan, coordinators.run(plan, new TxId(id)), bank.bookings(id));
+                })
             .toList();
     List<Result> results = new ArrayList<>();
     try (var callers = Executors.newFixedThreadPool(32)) {

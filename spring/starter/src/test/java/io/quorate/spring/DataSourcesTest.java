@@ -100,14 +100,13 @@ class DataSourcesTest {
 
     var responses =
         IntStream.range(0, 200)
-            .mapToObj(
-                id ->
-                    CompletableFuture.supplyAsync(
-                        () ->
-                            Applications.send(
-                                    Applications.address(context), "/orders/" + id, "", Map.of())
-                                .body(),
-                        Thread::startVirtualThread))
+            .mapToObj(id ->
+                CompletableFuture.supplyAsync(
+                    () ->
+                        Applications.send(
+                                Applications.address(context), "/orders/" + id, "", Map.of())
+                            .body(),
+                    Thread::startVirtualThread))
             .toList();
 
     assertThat(responses.stream().map(CompletableFuture::join)).hasSize(200).containsOnly("Done1");
@@ -155,9 +154,8 @@ class DataSourcesTest {
         applications.run(
             applications
                 .builder(SagasTest.Shop.class)
-                .initializers(
-                    (GenericApplicationContext beans) ->
-                        beans.registerBean(DataSource.class, () -> routing)));
+                .initializers((GenericApplicationContext beans) ->
+                    beans.registerBean(DataSource.class, () -> routing)));
     Sagas sagas = context.getBean(Sagas.class);
     var order = sagas.definition("order", String.class);
     var approval = Step.on(String.class).await("approval", String.class, Duration.ofDays(1));
@@ -195,9 +193,8 @@ class DataSourcesTest {
           applications.run(
               applications
                   .builder(SagasTest.Shop.class)
-                  .initializers(
-                      (GenericApplicationContext beans) ->
-                          beans.registerBean(DataSource.class, () -> routing)));
+                  .initializers((GenericApplicationContext beans) ->
+                      beans.registerBean(DataSource.class, () -> routing)));
       JdbcTransactionLog.createTables(other.dataSource(), "tx_");
       other.execute(
           "insert into tx_identity values ('default', '%s')"
@@ -293,10 +290,9 @@ class DataSourcesTest {
     Sagas sagas = context.getBean(Sagas.class);
 
     new TransactionTemplate(context.getBean("ordersManager", PlatformTransactionManager.class))
-        .executeWithoutResult(
-            status ->
-                List.of("paid", "refused")
-                    .forEach(id -> sagas.start(sagas.definition("order", String.class), id, id)));
+        .executeWithoutResult(status ->
+            List.of("paid", "refused")
+                .forEach(id -> sagas.start(sagas.definition("order", String.class), id, id)));
 
     assertThat(Applications.awaitOutcome(sagas, "paid")).isInstanceOf(Outcome.Done.class);
     assertThat(Applications.awaitOutcome(sagas, "refused")).isInstanceOf(Outcome.Undone.class);

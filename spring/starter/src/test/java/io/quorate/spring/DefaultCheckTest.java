@@ -324,12 +324,10 @@ class DefaultCheckTest {
             "quorate.policies.localhost.open-first=1h",
             "quorate.policies.localhost.open-max=1h");
     Policy policy = shop.getBean(Policies.class).get("localhost");
-    assertThatThrownBy(
-        () ->
-            policy.call(
-                () -> {
-                  throw new IOException("unavailable");
-                }));
+    assertThatThrownBy(() ->
+        policy.call(() -> {
+          throw new IOException("unavailable");
+        }));
     assertThat(catchThrowable(() -> policy.call(() -> true))).as("a rejection").isNotNull();
     return shop;
   }
@@ -337,12 +335,11 @@ class DefaultCheckTest {
   Stream<Order> orders() {
     String address = Applications.address(bank);
     return Stream.of(Program.values())
-        .flatMap(
-            program ->
-                (program == Program.POLICY_REJECTS_AFTER_AN_EFFECT
-                        ? List.of(ClientKind.REST_CLIENT) // No other client applies policies.
-                        : List.of(ClientKind.values()))
-                    .stream().map(client -> new Order(program, client, address)));
+        .flatMap(program ->
+            (program == Program.POLICY_REJECTS_AFTER_AN_EFFECT
+                    ? List.of(ClientKind.REST_CLIENT) // No other client applies policies.
+                    : List.of(ClientKind.values()))
+                .stream().map(client -> new Order(program, client, address)));
   }
 
   Stream<Order> ordersWithEvidence() {

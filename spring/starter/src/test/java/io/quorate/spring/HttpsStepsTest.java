@@ -245,36 +245,34 @@ class HttpsStepsTest {
     private final AtomicInteger generation = new AtomicInteger();
 
     Firewall(int target) throws IOException {
-      Thread.startVirtualThread(
-          () -> {
-            try {
-              while (true) {
-                Socket inside = listener.accept();
-                Socket outside = new Socket(InetAddress.getLoopbackAddress(), target);
-                sockets.addAll(List.of(inside, outside));
-                copy(inside, outside, generation.get());
-                copy(outside, inside, generation.get());
-              }
-            } catch (IOException _) {
-              // The test has ended.
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        try {
+          while (true) {
+            Socket inside = listener.accept();
+            Socket outside = new Socket(InetAddress.getLoopbackAddress(), target);
+            sockets.addAll(List.of(inside, outside));
+            copy(inside, outside, generation.get());
+            copy(outside, inside, generation.get());
+          }
+        } catch (IOException _) {
+          // The test has ended.
+        }
+      });
     }
 
     private void copy(Socket from, Socket to, int opened) {
-      Thread.startVirtualThread(
-          () -> {
-            byte[] bytes = new byte[16_384];
-            try {
-              for (int length; (length = from.getInputStream().read(bytes)) >= 0; ) {
-                if (opened == generation.get()) {
-                  to.getOutputStream().write(bytes, 0, length);
-                }
-              }
-            } catch (IOException _) {
-              // The test has ended.
+      Thread.startVirtualThread(() -> {
+        byte[] bytes = new byte[16_384];
+        try {
+          for (int length; (length = from.getInputStream().read(bytes)) >= 0; ) {
+            if (opened == generation.get()) {
+              to.getOutputStream().write(bytes, 0, length);
             }
-          });
+          }
+        } catch (IOException _) {
+          // The test has ended.
+        }
+      });
     }
 
     int port() {

@@ -185,11 +185,10 @@ class JoiningTest {
         phase,
         () ->
             transaction(Propagation.REQUIRES_NEW)
-                .executeWithoutResult(
-                    status -> {
-                      start("small");
-                      status.setRollbackOnly();
-                    }));
+                .executeWithoutResult(status -> {
+                  start("small");
+                  status.setRollbackOnly();
+                }));
     assertThat(sagas.outcome(id)).isEmpty();
 
     during(phase, () -> within(Propagation.REQUIRES_NEW, this::startAndApprove));
@@ -202,11 +201,10 @@ class JoiningTest {
         new TransactionTemplate(context.getBean("elsewhere", PlatformTransactionManager.class));
     Runnable start =
         () ->
-            elsewhere.executeWithoutResult(
-                status -> {
-                  context.getBean(JdbcClient.class).sql("select 1").query().singleValue();
-                  start("small");
-                });
+            elsewhere.executeWithoutResult(status -> {
+              context.getBean(JdbcClient.class).sql("select 1").query().singleValue();
+              start("small");
+            });
     var noBean =
         new TransactionTemplate(
             new DataSourceTransactionManager(context.getBean(DataSource.class)));
@@ -214,10 +212,9 @@ class JoiningTest {
     assertThatThrownBy(start::run).hasMessageContaining("does not cover");
     assertThatThrownBy(() -> during(Callback.AFTER_COMMIT, start))
         .hasMessageContaining("does not cover");
-    assertThatThrownBy(
-            () ->
-                noBean.executeWithoutResult(
-                    status -> register(Callback.AFTER_COMMIT, () -> start("small"))))
+    assertThatThrownBy(() ->
+            noBean.executeWithoutResult(
+                status -> register(Callback.AFTER_COMMIT, () -> start("small"))))
         .hasMessageContaining("may have ended");
     assertThat(sagas.outcome(id)).isEmpty();
   }
@@ -261,16 +258,14 @@ class JoiningTest {
             new DataSourceTransactionManager(context.getBean(DataSource.class)),
             new DefaultTransactionDefinition(Propagation.NESTED.value()));
 
-    jdbc.executeWithoutResult(
-        outer -> {
-          jdbc.executeWithoutResult(
-              inner -> {
-                start("declined");
-                inner.setRollbackOnly();
-              });
-          start("small");
-          jdbc.executeWithoutResult(TransactionStatus::setRollbackOnly);
-        });
+    jdbc.executeWithoutResult(outer -> {
+      jdbc.executeWithoutResult(inner -> {
+        start("declined");
+        inner.setRollbackOnly();
+      });
+      start("small");
+      jdbc.executeWithoutResult(TransactionStatus::setRollbackOnly);
+    });
 
     assertDone();
   }
@@ -282,11 +277,10 @@ class JoiningTest {
         new TransactionTemplate(context.getBean("elsewhere", PlatformTransactionManager.class));
 
     transaction(Propagation.REQUIRED)
-        .executeWithoutResult(
-            outer -> {
-              elsewhere.executeWithoutResult(inner -> register(phase, () -> start("small")));
-              outer.setRollbackOnly();
-            });
+        .executeWithoutResult(outer -> {
+          elsewhere.executeWithoutResult(inner -> register(phase, () -> start("small")));
+          outer.setRollbackOnly();
+        });
 
     assertThat(sagas.outcome(id)).isEmpty();
   }

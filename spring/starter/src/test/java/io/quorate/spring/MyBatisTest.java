@@ -97,14 +97,13 @@ class MyBatisTest {
 
       for (String id : List.of("abandoned", "paid", "paid")) {
         shop.getBean(TransactionTemplate.class)
-            .executeWithoutResult(
-                transaction -> {
-                  accounts.debit(1);
-                  sagas.start(order, id, 60);
-                  if (id.equals("abandoned")) {
-                    transaction.setRollbackOnly();
-                  }
-                });
+            .executeWithoutResult(transaction -> {
+              accounts.debit(1);
+              sagas.start(order, id, 60);
+              if (id.equals("abandoned")) {
+                transaction.setRollbackOnly();
+              }
+            });
       }
 
       assertThat(Applications.awaitOutcome(sagas, "paid")).isInstanceOf(Outcome.Done.class);

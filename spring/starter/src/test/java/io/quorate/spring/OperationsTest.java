@@ -127,10 +127,9 @@ class OperationsTest {
     assertThat(send("/actuator/health/transactions", null)).contains("UP", "\"sagas\":\"running\"");
     assertThat(send("/actuator/health/policies", null)).contains("UP", "stock");
     await()
-        .until(
-            () ->
-                meters.find("quorate.tx.parked").gauges().stream()
-                    .anyMatch(gauge -> gauge.value() == 1));
+        .until(() ->
+            meters.find("quorate.tx.parked").gauges().stream()
+                .anyMatch(gauge -> gauge.value() == 1));
     assertThat(Applications.send(address, "/actuator/sagas/order/1", RETRY, Map.of()).statusCode())
         .isEqualTo(401);
 

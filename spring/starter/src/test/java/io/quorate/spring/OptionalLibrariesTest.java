@@ -56,14 +56,13 @@ class OptionalLibrariesTest {
     String root = System.getProperty("quorate.root");
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(
-                entry ->
-                    !absent
-                        .matcher(
-                            entry.startsWith(root)
-                                ? entry.substring(root.length())
-                                : Path.of(entry).getFileName().toString())
-                        .find())
+            .filter(entry ->
+                !absent
+                    .matcher(
+                        entry.startsWith(root)
+                            ? entry.substring(root.length())
+                            : Path.of(entry).getFileName().toString())
+                    .find())
             .collect(Collectors.joining(File.pathSeparator));
 
     Command.Result result =

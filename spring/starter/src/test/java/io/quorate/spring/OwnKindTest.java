@@ -65,11 +65,10 @@ class OwnKindTest {
 
   private static final Participant<String, String> CREDIT =
       Participant.named("credit", Codec.string(), Codec.string())
-          .calls(
-              (ref, _) ->
-                  ref.phase() == Phase.CONFIRM
-                      ? new Verdict.Unknown("account frozen")
-                      : new Verdict.Ok(new byte[0]))
+          .calls((ref, _) ->
+              ref.phase() == Phase.CONFIRM
+                  ? new Verdict.Unknown("account frozen")
+                  : new Verdict.Ok(new byte[0]))
           .on(new Terms(PATIENCE, Retry.never(), Retry.never()));
 
   private String address = "";

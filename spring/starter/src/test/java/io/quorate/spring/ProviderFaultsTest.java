@@ -138,21 +138,18 @@ final class ProviderFaultsTest {
     Map<Long, Future<Result>> results = new TreeMap<>();
     try (var threads = Executors.newFixedThreadPool(16)) {
       (only == null ? all : LongStream.of(only))
-          .forEach(
-              seed ->
-                  results.put(
-                      seed,
-                      threads.submit(() -> new Payment(seed).run(API.withSettling(isSettling)))));
+          .forEach(seed ->
+              results.put(
+                  seed, threads.submit(() -> new Payment(seed).run(API.withSettling(isSettling)))));
     }
     Map<Result, List<Long>> seeds = new EnumMap<>(Result.class);
     for (var each : results.entrySet()) {
       seeds.computeIfAbsent(each.getValue().get(), first -> new ArrayList<>()).add(each.getKey());
     }
-    seeds.forEach(
-        (result, list) ->
-            System.out.printf(
-                "settling=%s: %d of %d seeds are %s%n",
-                isSettling, list.size(), results.size(), result));
+    seeds.forEach((result, list) ->
+        System.out.printf(
+            "settling=%s: %d of %d seeds are %s%n",
+            isSettling, list.size(), results.size(), result));
     return seeds;
   }
 

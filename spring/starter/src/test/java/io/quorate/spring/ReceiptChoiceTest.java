@@ -132,16 +132,13 @@ class ReceiptChoiceTest {
   }
 
   private static ApplicationContextRunner lazily(ApplicationContextRunner application) {
-    return application.withInitializer(
-        context ->
-            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()));
+    return application.withInitializer(context ->
+        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()));
   }
 
   private static void assertRefused(ApplicationContextRunner application, String steps) {
-    application.run(
-        context ->
-            assertThat(analysis(context.getStartupFailure()).getDescription())
-                .endsWith(": " + steps));
+    application.run(context ->
+        assertThat(analysis(context.getStartupFailure()).getDescription()).endsWith(": " + steps));
   }
 
   private static FailureAnalysis analysis(@Nullable Throwable failure) {
@@ -181,18 +178,17 @@ class ReceiptChoiceTest {
   void the_refusal_names_the_client_the_steps_and_both_values() {
     shop.withUserConfiguration(OwnTemplate.class)
         .withBean(Participant.class, () -> SEATS)
-        .run(
-            context -> {
-              FailureAnalysis refusal = analysis(context.getStartupFailure());
-              assertThat(refusal.getDescription())
-                  .startsWith("quorate.receipts is not set")
-                  .contains("the bean \"payments\"")
-                  .endsWith(": order/charge, order/ship, seats (TCC)");
-              assertThat(refusal.getAction().split("\\. "))
-                  .satisfiesExactly(
-                      first -> assertThat(first).startsWith("Set quorate.receipts=required if"),
-                      second -> assertThat(second).startsWith("Set quorate.receipts=optional if"));
-            });
+        .run(context -> {
+          FailureAnalysis refusal = analysis(context.getStartupFailure());
+          assertThat(refusal.getDescription())
+              .startsWith("quorate.receipts is not set")
+              .contains("the bean \"payments\"")
+              .endsWith(": order/charge, order/ship, seats (TCC)");
+          assertThat(refusal.getAction().split("\\. "))
+              .satisfiesExactly(
+                  first -> assertThat(first).startsWith("Set quorate.receipts=required if"),
+                  second -> assertThat(second).startsWith("Set quorate.receipts=optional if"));
+        });
   }
 
   @Test
@@ -294,9 +290,8 @@ class ReceiptChoiceTest {
         applications
             .builder(Importer.class)
             .sources(ByConstructor.class)
-            .initializers(
-                (GenericApplicationContext context) ->
-                    context.registerBean(SagaDefinition.class, this::importing));
+            .initializers((GenericApplicationContext context) ->
+                context.registerBean(SagaDefinition.class, this::importing));
     return applications.run(application, properties).getBean(Sagas.class);
   }
 }

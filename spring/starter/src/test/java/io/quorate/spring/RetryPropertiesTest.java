@@ -43,11 +43,10 @@ class RetryPropertiesTest {
         .withUserConfiguration(TestSagasConfiguration.class)
         .withBean(SagaDefinition.class, () -> order)
         .withPropertyValues("quorate.sagas.order.steps." + property)
-        .run(
-            context -> {
-              context.getBean(Sagas.class).start(order, "7", failing);
-              test.accept(context.getBean(Sagas.class), context.getBean(TestSagas.class));
-            });
+        .run(context -> {
+          context.getBean(Sagas.class).start(order, "7", failing);
+          test.accept(context.getBean(Sagas.class), context.getBean(TestSagas.class));
+        });
   }
 
   @ParameterizedTest

@@ -115,24 +115,21 @@ class SagasTest {
     Sagas sagas = context.getBean(Sagas.class);
     TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
 
-    transaction.executeWithoutResult(
-        status -> {
-          sagas.start(order(context), "rolled-back", "small");
-          status.setRollbackOnly();
-        });
-    transaction.executeWithoutResult(
-        status -> {
-          sagas.start(order(context), "committed", "large");
-          sagas.start(order(context), "committed", "large");
-          assertThat(sagas.outcome("committed")).isEmpty();
-          assertThatThrownBy(() -> sagas.run(order(context), "waited", "small", ofMinutes(1)))
-              .hasMessageContaining("run() was called within a transaction; call start()");
-        });
-    transaction.executeWithoutResult(
-        status -> {
-          sagas.signal("committed", APPROVAL, "no");
-          status.setRollbackOnly();
-        });
+    transaction.executeWithoutResult(status -> {
+      sagas.start(order(context), "rolled-back", "small");
+      status.setRollbackOnly();
+    });
+    transaction.executeWithoutResult(status -> {
+      sagas.start(order(context), "committed", "large");
+      sagas.start(order(context), "committed", "large");
+      assertThat(sagas.outcome("committed")).isEmpty();
+      assertThatThrownBy(() -> sagas.run(order(context), "waited", "small", ofMinutes(1)))
+          .hasMessageContaining("run() was called within a transaction; call start()");
+    });
+    transaction.executeWithoutResult(status -> {
+      sagas.signal("committed", APPROVAL, "no");
+      status.setRollbackOnly();
+    });
     transaction.executeWithoutResult(status -> sagas.signal("committed", APPROVAL, "yes"));
 
     assertThat(awaitOutcome(sagas, "committed")).isInstanceOf(Outcome.Done.class);
@@ -167,15 +164,14 @@ class SagasTest {
     assertThatThrownBy(
             () -> elsewhere.executeWithoutResult(s -> sagas.start(order(context), "a", "small")))
         .hasMessageContaining("does not cover the primary DataSource");
-    elsewhere.executeWithoutResult(
-        status ->
-            TransactionSynchronizationManager.registerSynchronization(
-                new TransactionSynchronization() {
-                  @Override
-                  public void afterCompletion(int outcome) {
-                    sagas.start(order(context), "b", "small");
-                  }
-                }));
+    elsewhere.executeWithoutResult(status ->
+        TransactionSynchronizationManager.registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public void afterCompletion(int outcome) {
+                sagas.start(order(context), "b", "small");
+              }
+            }));
 
     assertThat(awaitOutcome(sagas, "b")).isInstanceOf(Outcome.Done.class);
   }
@@ -369,15 +365,13 @@ class SagasTest {
 
     context
         .getBean(TransactionTemplate.class)
-        .executeWithoutResult(
-            status -> {
-              context.getBean(Sagas.class).start(order(context), "a", "small");
-              assertThat(tester.started())
-                  .containsExactly(new SagaTester.Start("order", "a", "small"));
-              assertThat(tester.callAsStep("b", "book", Phase.TRY, () -> ledger.book("small")))
-                  .isEqualTo("booked");
-              status.setRollbackOnly();
-            });
+        .executeWithoutResult(status -> {
+          context.getBean(Sagas.class).start(order(context), "a", "small");
+          assertThat(tester.started()).containsExactly(new SagaTester.Start("order", "a", "small"));
+          assertThat(tester.callAsStep("b", "book", Phase.TRY, () -> ledger.book("small")))
+              .isEqualTo("booked");
+          status.setRollbackOnly();
+        });
 
     assertThat(tester.started()).isEmpty();
     assertThat(tester.callAsStep("b", "book", Phase.TRY, () -> ledger.book("declined")))

@@ -137,10 +137,8 @@ class SystemTest {
       var application =
           applications
               .builder(service)
-              .initializers(
-                  (GenericApplicationContext beans) ->
-                      beans.registerBean(
-                          SpanProcessor.class, () -> SimpleSpanProcessor.create(spans)))
+              .initializers((GenericApplicationContext beans) ->
+                  beans.registerBean(SpanProcessor.class, () -> SimpleSpanProcessor.create(spans)))
               .properties(
                   "spring.application.name=" + name,
                   "management.tracing.sampling.probability=1",
@@ -202,10 +200,8 @@ class SystemTest {
 
     var responses =
         ids.stream()
-            .map(
-                id ->
-                    CompletableFuture.supplyAsync(
-                        () -> place(id, "slow"), Thread::startVirtualThread))
+            .map(id ->
+                CompletableFuture.supplyAsync(() -> place(id, "slow"), Thread::startVirtualThread))
             .toList();
 
     assertThat(responses.stream().map(CompletableFuture::join)).containsOnly(200);
@@ -220,10 +216,9 @@ class SystemTest {
     spans.getFinishedSpanItems().forEach(span -> byId.put(span.getSpanId(), span));
     SpanData span =
         byId.values().stream()
-            .filter(
-                each ->
-                    each.getName().contains("/pay/")
-                        && each.getAttributes().toString().contains("traced"))
+            .filter(each ->
+                each.getName().contains("/pay/")
+                    && each.getAttributes().toString().contains("traced"))
             .findFirst()
             .orElse(null);
     List<String> names = new ArrayList<>();

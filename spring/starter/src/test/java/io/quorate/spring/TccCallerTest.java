@@ -68,17 +68,16 @@ class TccCallerTest {
     Trips(DataSource pool, EntityManagerFactory factory) {
       seats =
           Participant.named("seats", Codec.string(), Codec.string())
-              .calls(
-                  (ref, input) -> {
-                    try {
-                      pool.getConnection().close();
-                    } catch (SQLException exhausted) {
-                      failures.incrementAndGet();
-                      throw exhausted;
-                    }
-                    query(factory);
-                    return new Verdict.Ok(new byte[0]);
-                  });
+              .calls((ref, input) -> {
+                try {
+                  pool.getConnection().close();
+                } catch (SQLException exhausted) {
+                  failures.incrementAndGet();
+                  throw exhausted;
+                }
+                query(factory);
+                return new Verdict.Ok(new byte[0]);
+              });
     }
 
     @Bean
@@ -152,11 +151,10 @@ class TccCallerTest {
     try {
       SharedEntityManagerCreator.createSharedEntityManager(factory)
           .unwrap(Session.class)
-          .doWork(
-              connection -> {
-                book("work");
-                assertThat(connection.isClosed()).isFalse();
-              });
+          .doWork(connection -> {
+            book("work");
+            assertThat(connection.isClosed()).isFalse();
+          });
     } finally {
       view.afterCompletion(request, null);
     }
@@ -189,15 +187,14 @@ class TccCallerTest {
 
     context
         .getBean(TransactionTemplate.class)
-        .executeWithoutResult(
-            status ->
-                assertThatIllegalStateException()
-                    .isThrownBy(run)
-                    .withMessage(
-                        "transaction %s: TCC was called within a transaction, and either could"
-                            + " commit while the other rolls back; call TCC outside it, and make"
-                            + " the local change a TCC participant",
-                        id));
+        .executeWithoutResult(status ->
+            assertThatIllegalStateException()
+                .isThrownBy(run)
+                .withMessage(
+                    "transaction %s: TCC was called within a transaction, and either could"
+                        + " commit while the other rolls back; call TCC outside it, and make"
+                        + " the local change a TCC participant",
+                    id));
 
     assertThat(tcc.outcome(id)).isEmpty();
   }
@@ -219,11 +216,10 @@ class TccCallerTest {
 
       application
           .getBean(TransactionTemplate.class)
-          .executeWithoutResult(
-              status ->
-                  assertThatIllegalStateException()
-                      .isThrownBy(() -> own.run(id, TIMEOUT, REMOTE.with("1A")))
-                      .withMessageContaining("TCC was called within a transaction"));
+          .executeWithoutResult(status ->
+              assertThatIllegalStateException()
+                  .isThrownBy(() -> own.run(id, TIMEOUT, REMOTE.with("1A")))
+                  .withMessageContaining("TCC was called within a transaction"));
 
       assertThat(own.outcome(id)).isEmpty();
       assertThat(own.run(id, TIMEOUT, REMOTE.with("1A"))).isInstanceOf(Outcome.Done.class);
@@ -246,10 +242,9 @@ class TccCallerTest {
 
     assertThatIllegalStateException()
         .as("a read-only method that joins a writing transaction")
-        .isThrownBy(
-            () ->
-                transaction.executeWithoutResult(
-                    status -> readOnly.executeWithoutResult(joined -> book("joined"))));
+        .isThrownBy(() ->
+            transaction.executeWithoutResult(
+                status -> readOnly.executeWithoutResult(joined -> book("joined"))));
   }
 
   @Test

@@ -57,11 +57,10 @@ final class UnloadableSagasTest {
     try (var callers = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int number = 0; number < UnloadableSagas.BATCH; number++) {
         TxId id = new TxId("old/" + number);
-        callers.submit(
-            () -> {
-              sagas.start(ORIGINAL, id, "");
-              return id;
-            });
+        callers.submit(() -> {
+          sagas.start(ORIGINAL, id, "");
+          return id;
+        });
       }
     }
     deploy(CHANGED);

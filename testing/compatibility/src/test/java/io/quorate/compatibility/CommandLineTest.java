@@ -103,11 +103,9 @@ final class CommandLineTest {
   void the_commands_without_a_help_text_of_their_own_still_exist() throws Exception {
     assertThat(terms("quorate"))
         .isNotEmpty()
-        .allSatisfy(
-            command ->
-                assertThat(launcher.run(command + " " + SURPLUS))
-                    .matches(
-                        result -> result.exitCode() == 0 || result.output().contains(SURPLUS)));
+        .allSatisfy(command ->
+            assertThat(launcher.run(command + " " + SURPLUS))
+                .matches(result -> result.exitCode() == 0 || result.output().contains(SURPLUS)));
   }
 
   /**
@@ -149,11 +147,9 @@ final class CommandLineTest {
     assertThat(errorOf("registry" + etcd)).contains(unknown);
     assertThat(forms)
         .isNotEmpty()
-        .allSatisfy(
-            form ->
-                assertThat(
-                        launcher.run(form.command() + " /".repeat(form.operands()) + etcd).output())
-                    .contains("registry: ")
-                    .doesNotContain(unknown));
+        .allSatisfy(form ->
+            assertThat(launcher.run(form.command() + " /".repeat(form.operands()) + etcd).output())
+                .contains("registry: ")
+                .doesNotContain(unknown));
   }
 }

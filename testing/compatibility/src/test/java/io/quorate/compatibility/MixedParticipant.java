@@ -29,12 +29,11 @@ final class MixedParticipant {
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
-        TxHttp.participant(
-            (ref, body) -> {
-              Verdict verdict = barrier.execute(database, ref, connection -> work(connection, ref));
-              boolean isResponseLost = ref.tx().value().endsWith("flaky") && ref.attempt() == 1;
-              return isResponseLost ? new Verdict.Unknown("lost") : verdict;
-            }));
+        TxHttp.participant((ref, body) -> {
+          Verdict verdict = barrier.execute(database, ref, connection -> work(connection, ref));
+          boolean isResponseLost = ref.tx().value().endsWith("flaky") && ref.attempt() == 1;
+          return isResponseLost ? new Verdict.Unknown("lost") : verdict;
+        }));
     server.start();
     System.out.println("ready http://127.0.0.1:" + server.getAddress().getPort());
     System.in.readAllBytes();

@@ -92,11 +92,10 @@ final class UndoneSearchTest {
   private static void runOtherProtocols(Fixture fixture, TransactionLog log) throws Exception {
     var stock =
         Participant.named("stock", Codec.string(), Codec.bytes())
-            .calls(
-                (ref, input) ->
-                    input.equals("no") && ref.phase() == Phase.TRY
-                        ? new Verdict.No("sold out")
-                        : new Verdict.Ok(new byte[] {12, 0}));
+            .calls((ref, input) ->
+                input.equals("no") && ref.phase() == Phase.TRY
+                    ? new Verdict.No("sold out")
+                    : new Verdict.Ok(new byte[] {12, 0}));
     var config = TccConfig.defaults().withRuntime(Backend.runtime());
     try (var tcc = TccCoordinator.open(log, config, stock)) {
       assertThat(tcc.run(new TxId("tcc-yes"), Fixture.LONG, stock.with("yes")))

@@ -373,29 +373,26 @@ final class EtcdWorkload implements Workload {
     eventHistory.events().stream()
         .map(event -> event.getKv().getValue().toStringUtf8())
         .filter(value -> !value.isEmpty() && refused.contains(Long.parseLong(value)))
-        .forEach(
-            value ->
-                onViolation.accept(
-                    "value %s was stored although its transaction was rejected".formatted(value)));
+        .forEach(value ->
+            onViolation.accept(
+                "value %s was stored although its transaction was rejected".formatted(value)));
     WatchChecker checker = new WatchChecker(eventHistory.events(), false);
     for (WatchTranscript each : transcripts) {
       Optional<Guarantee> violated = checker.check(each);
-      violated.ifPresent(
-          guarantee ->
-              onViolation.accept(
-                  "a watcher violates the guarantee %s: %s"
-                      .formatted(guarantee, checker.describe(each))));
+      violated.ifPresent(guarantee ->
+          onViolation.accept(
+              "a watcher violates the guarantee %s: %s"
+                  .formatted(guarantee, checker.describe(each))));
       checkProgress(each);
     }
-    renewals.forEach(
-        (lease, requestedNanos) -> {
-          Long end = eventHistory.endOf(lease);
-          if (end != null && end < requestedNanos + LEASE_NANOS_MIN) {
-            onViolation.accept(
-                "lease %d expired too early: at %d ms, although it was renewed at %d ms"
-                    .formatted(lease, end / 1_000_000, requestedNanos / 1_000_000));
-          }
-        });
+    renewals.forEach((lease, requestedNanos) -> {
+      Long end = eventHistory.endOf(lease);
+      if (end != null && end < requestedNanos + LEASE_NANOS_MIN) {
+        onViolation.accept(
+            "lease %d expired too early: at %d ms, although it was renewed at %d ms"
+                .formatted(lease, end / 1_000_000, requestedNanos / 1_000_000));
+      }
+    });
     new RestoreScenario(restoreSeed).run().ifPresent(onViolation);
     return recorder.history();
   }

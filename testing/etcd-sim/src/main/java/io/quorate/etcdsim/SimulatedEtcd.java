@@ -114,17 +114,16 @@ final class SimulatedEtcd implements StateMachine {
     public CompletableFuture<byte[]> propose(byte[] command) {
       return member
           .propose(command)
-          .exceptionallyCompose(
-              failed -> {
-                SimulatedEtcd leader =
-                    failed instanceof RaftException.Refused refused
-                            && refused.why() == Refusal.NOT_LEADER
-                        ? running.get(refused.leader())
-                        : null;
-                return leader == null
-                    ? CompletableFuture.failedFuture(failed)
-                    : leader.member.propose(command).thenApply(Forwarding::sent);
-              });
+          .exceptionallyCompose(failed -> {
+            SimulatedEtcd leader =
+                failed instanceof RaftException.Refused refused
+                        && refused.why() == Refusal.NOT_LEADER
+                    ? running.get(refused.leader())
+                    : null;
+            return leader == null
+                ? CompletableFuture.failedFuture(failed)
+                : leader.member.propose(command).thenApply(Forwarding::sent);
+          });
     }
 
     private static byte[] sent(byte[] result) {

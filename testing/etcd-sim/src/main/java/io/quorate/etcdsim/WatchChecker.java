@@ -64,13 +64,12 @@ public final class WatchChecker {
 
   private static List<String> describe(List<Event> events) {
     return events.stream()
-        .map(
-            each ->
-                "%d%s%s"
-                    .formatted(
-                        revision(each),
-                        each.getType() == EventType.PUT ? "+" : "-",
-                        each.getKv().getKey().toStringUtf8()))
+        .map(each ->
+            "%d%s%s"
+                .formatted(
+                    revision(each),
+                    each.getType() == EventType.PUT ? "+" : "-",
+                    each.getKv().getKey().toStringUtf8()))
         .toList();
   }
 
@@ -125,11 +124,10 @@ public final class WatchChecker {
   private boolean isUnique(List<Event> events) {
     Set<EventId> seen = new HashSet<>();
     return events.stream()
-        .allMatch(
-            each ->
-                seen.add(
-                    new EventId(
-                        revision(each), oneKeyEach ? ByteString.EMPTY : each.getKv().getKey())));
+        .allMatch(each ->
+            seen.add(
+                new EventId(
+                    revision(each), oneKeyEach ? ByteString.EMPTY : each.getKv().getKey())));
   }
 
   private static boolean isAtomic(WatchTranscript transcript) {
@@ -206,14 +204,12 @@ public final class WatchChecker {
   /** Compares each received event with its counterpart in the history. */
   private boolean matchesHistory(WatchTranscript transcript, BiPredicate<Event, Event> comparison) {
     return events(transcript).stream()
-        .allMatch(
-            received ->
-                history.stream()
-                    .filter(
-                        each ->
-                            revision(each) == revision(received)
-                                && each.getKv().getKey().equals(received.getKv().getKey()))
-                    .allMatch(event -> comparison.test(received, event)));
+        .allMatch(received ->
+            history.stream()
+                .filter(each ->
+                    revision(each) == revision(received)
+                        && each.getKv().getKey().equals(received.getKv().getKey()))
+                .allMatch(event -> comparison.test(received, event)));
   }
 
   private boolean isReliable(WatchTranscript transcript) {
@@ -236,11 +232,10 @@ public final class WatchChecker {
     long end = to;
     List<Event> expected =
         history.stream()
-            .filter(
-                each ->
-                    revision(each) >= begin
-                        && revision(each) <= end
-                        && matches(transcript.request(), each))
+            .filter(each ->
+                revision(each) >= begin
+                    && revision(each) <= end
+                    && matches(transcript.request(), each))
             .toList();
     List<Event> received = events(transcript);
     if (begin == 0 || received.size() != expected.size()) {

@@ -133,11 +133,10 @@ class KubernetesTest {
     List<String> seen = new ArrayList<>();
     // The server ends its watches when it refills its cache, as it may after etcd's restart.
     polling()
-        .until(
-            () -> {
-              seen.clear();
-              return watch(seen, name);
-            });
+        .until(() -> {
+          seen.clear();
+          return watch(seen, name);
+        });
     names.add(name);
     assertThat(seen).containsExactlyInAnyOrderElementsOf(names);
   }

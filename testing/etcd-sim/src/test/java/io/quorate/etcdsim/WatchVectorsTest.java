@@ -71,10 +71,9 @@ class WatchVectorsTest {
 
   private static Optional<Guarantee> check(JsonNode history) {
     EventHistory eventHistory =
-        new EventHistory(
-            violation -> {
-              throw new AssertionError(violation);
-            });
+        new EventHistory(violation -> {
+          throw new AssertionError(violation);
+        });
     EtcdMachine machine = new EtcdMachine(() -> 0, 0);
     long index = 0;
     for (JsonNode each : history.get("persisted")) {

@@ -56,11 +56,10 @@ abstract class FrameworkContract {
     try (Connection connection = database.getConnection()) {
       barrier.createTable(connection);
     }
-    sql.useHandle(
-        handle ->
-            handle.execute(
-                "create table product as select 'lamp' as item, 100 as stock, 0::bigint as"
-                    + " version"));
+    sql.useHandle(handle ->
+        handle.execute(
+            "create table product as select 'lamp' as item, 100 as stock, 0::bigint as"
+                + " version"));
   }
 
   /** Changes the stock behind the barrier, and then runs {@code last} as part of the same work. */

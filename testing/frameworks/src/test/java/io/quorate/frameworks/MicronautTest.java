@@ -54,11 +54,10 @@ final class MicronautTest extends FrameworkContract {
       return barrier.executeIn(
           pool,
           task ->
-              transactions.executeWrite(
-                  status -> {
-                    task.accept(status.getConnection());
-                    return null;
-                  }),
+              transactions.executeWrite(status -> {
+                task.accept(status.getConnection());
+                return null;
+              }),
           ref,
           work);
       // #endregion

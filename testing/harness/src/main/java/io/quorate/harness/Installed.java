@@ -29,10 +29,8 @@ public final class Installed {
   public static Command command(String program, Object... arguments) throws IOException {
     Path found =
         find(program)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        program + ": not installed; install it, or add it to the PATH"));
+            .orElseThrow(() ->
+                new IOException(program + ": not installed; install it, or add it to the PATH"));
     return Command.of(found, arguments).named(program);
   }
 

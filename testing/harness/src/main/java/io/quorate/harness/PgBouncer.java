@@ -20,11 +20,10 @@ public final class PgBouncer implements AutoCloseable {
     this.port = port;
     this.url = url;
     ChildProcess process = processes.start(command.redirectTo(directory.resolve("pgbouncer.log")));
-    process.awaitReady(
-        () -> {
-          DriverManager.getConnection(url).close();
-          return true;
-        });
+    process.awaitReady(() -> {
+      DriverManager.getConnection(url).close();
+      return true;
+    });
   }
 
   /** Returns whether PgBouncer is installed. */

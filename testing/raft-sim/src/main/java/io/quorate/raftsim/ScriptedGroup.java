@@ -148,12 +148,11 @@ final class ScriptedGroup {
   private byte[] retry(String invariant, Consumer<BiConsumer<byte[], Throwable>> call) {
     List<byte[]> results = new ArrayList<>();
     for (int i = 0; i < WAIT_TIMEOUTS && results.isEmpty(); i++) {
-      call.accept(
-          (result, failure) -> {
-            if (failure == null) {
-              results.add(result);
-            }
-          });
+      call.accept((result, failure) -> {
+        if (failure == null) {
+          results.add(result);
+        }
+      });
       for (int step = 0; step < 8 && results.isEmpty(); step++) {
         world.runUntil(world.nowNanos() + ELECTION_NANOS / 8);
       }

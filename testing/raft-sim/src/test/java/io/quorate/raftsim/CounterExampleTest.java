@@ -50,25 +50,24 @@ final class CounterExampleTest {
       RaftSimulation.of(Counter::new)
           .nodes(3)
           .seed(seed)
-          .workload(
-              client -> {
-                long before = known.get();
-                client.propose(
-                    new byte[] {1},
-                    outcome -> {
-                      if (outcome instanceof Outcome.Done done) {
-                        long now = ByteBuffer.wrap(done.result()).getLong();
-                        if (now <= before) {
-                          throw new AssertionError(
-                              "an increment returned "
-                                  + now
-                                  + ", but the counter was already "
-                                  + before);
-                        }
-                        known.accumulateAndGet(now, Math::max);
-                      }
-                    });
-              })
+          .workload(client -> {
+            long before = known.get();
+            client.propose(
+                new byte[] {1},
+                outcome -> {
+                  if (outcome instanceof Outcome.Done done) {
+                    long now = ByteBuffer.wrap(done.result()).getLong();
+                    if (now <= before) {
+                      throw new AssertionError(
+                          "an increment returned "
+                              + now
+                              + ", but the counter was already "
+                              + before);
+                    }
+                    known.accumulateAndGet(now, Math::max);
+                  }
+                });
+          })
           .run()
           .requireSound();
     }
@@ -79,28 +78,27 @@ final class CounterExampleTest {
     assertThatThrownBy(
             () -> {
               for (long seed = 1; seed <= 40; seed++) {
-                RaftSimulation.of(
-                        () ->
-                            new StateMachine() {
-                              private long value;
+                RaftSimulation.of(() ->
+                        new StateMachine() {
+                          private long value;
 
-                              @Override
-                              public byte[] apply(long index, ByteBuffer command) {
-                                value++;
-                                return new byte[0];
-                              }
+                          @Override
+                          public byte[] apply(long index, ByteBuffer command) {
+                            value++;
+                            return new byte[0];
+                          }
 
-                              @Override
-                              public View snapshot() {
-                                long copy = value;
-                                return out -> out.write(Long.toString(copy).getBytes());
-                              }
+                          @Override
+                          public View snapshot() {
+                            long copy = value;
+                            return out -> out.write(Long.toString(copy).getBytes());
+                          }
 
-                              @Override
-                              public void restore(InputStream in) {
-                                // The deliberate bug: the snapshot is ignored.
-                              }
-                            })
+                          @Override
+                          public void restore(InputStream in) {
+                            // The deliberate bug: the snapshot is ignored.
+                          }
+                        })
                     .seed(seed)
                     .workload(client -> client.propose(new byte[100], outcome -> {}))
                     .run()

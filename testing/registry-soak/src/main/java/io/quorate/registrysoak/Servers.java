@@ -52,15 +52,14 @@ final class Servers {
     LockContender jobs = LockContender.start(() -> registry.lock("jobs"), "soak/jobs");
     LockContender leader =
         LockContender.start(() -> registry.campaign("leader", "me"), "soak/leader");
-    Worker.serve(
-        () -> {
-          Map<String, Long> metrics = new TreeMap<>(ResourceUsage.now());
-          metrics.put("replaced", servers.replaced.get());
-          metrics.put("answered", servers.answered.getAndSet(0));
-          metrics.put("writes", jobs.writes() + leader.writes());
-          metrics.put("refused", jobs.refused() + leader.refused());
-          return metrics;
-        });
+    Worker.serve(() -> {
+      Map<String, Long> metrics = new TreeMap<>(ResourceUsage.now());
+      metrics.put("replaced", servers.replaced.get());
+      metrics.put("answered", servers.answered.getAndSet(0));
+      metrics.put("writes", jobs.writes() + leader.writes());
+      metrics.put("refused", jobs.refused() + leader.refused());
+      return metrics;
+    });
   }
 
   private final class EmptyService extends KVGrpc.KVImplBase {

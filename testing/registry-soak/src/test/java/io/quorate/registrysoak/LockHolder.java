@@ -19,12 +19,11 @@ final class LockHolder {
   public static void main(String[] arguments) throws Exception {
     Registry registry = Registry.connect(EtcdAddress.of(arguments[0]), CONFIG);
     HeldLock lock = registry.lock(LOCK).join();
-    Worker.serve(
-        () -> {
-          // Check first: isHeld() must detect the loss without the help of a rejected write.
-          long isHeld = lock.isHeld() ? 1 : 0;
-          return Map.of("held", isHeld, "written", write(lock), "token", lock.token());
-        });
+    Worker.serve(() -> {
+      // Check first: isHeld() must detect the loss without the help of a rejected write.
+      long isHeld = lock.isHeld() ? 1 : 0;
+      return Map.of("held", isHeld, "written", write(lock), "token", lock.token());
+    });
   }
 
   private static long write(HeldLock lock) {

@@ -37,10 +37,8 @@ record HeapSearch(Set<TxId> ids) {
           }
           List<Field> fields =
               Stream.of(type.getDeclaredFields())
-                  .filter(
-                      field ->
-                          !Modifier.isStatic(field.getModifiers())
-                              && !field.getType().isPrimitive())
+                  .filter(field ->
+                      !Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive())
                   .toList();
           fields.forEach(field -> field.setAccessible(true));
           return fields;

@@ -136,15 +136,14 @@ final class SignalChecker {
   void checkDeliveries(Instant healthySince) {
     Instant overdue = events.world.now().minus(DELIVERY_MAX);
     if (healthySince.isBefore(overdue)) {
-      accepted.forEach(
-          (signal, at) -> {
-            if (at.isBefore(overdue) && isOutstanding(signal)) {
-              saga.require(
-                  false,
-                  Invariant.ACCEPTED_SIGNAL,
-                  "signal " + signal.value() + " was accepted, but is not delivered");
-            }
-          });
+      accepted.forEach((signal, at) -> {
+        if (at.isBefore(overdue) && isOutstanding(signal)) {
+          saga.require(
+              false,
+              Invariant.ACCEPTED_SIGNAL,
+              "signal " + signal.value() + " was accepted, but is not delivered");
+        }
+      });
     }
   }
 

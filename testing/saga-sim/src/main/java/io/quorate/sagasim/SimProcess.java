@@ -100,13 +100,12 @@ final class SimProcess implements Scheduler {
           }
         };
     Timers.Timer timer = after(loop.isNudged() ? Duration.ZERO : initialDelay, iteration);
-    loop.onWakeUp(
-        () -> {
-          if (loop.isNudged()) {
-            timer.cancel();
-            start(loop, Duration.ZERO);
-          }
-        });
+    loop.onWakeUp(() -> {
+      if (loop.isNudged()) {
+        timer.cancel();
+        start(loop, Duration.ZERO);
+      }
+    });
   }
 
   @Override

@@ -84,13 +84,12 @@ final class TccWorkload implements Workload {
    * still held, because the sweeper needs them to find and cancel orphans.
    */
   private void cleanUp() {
-    sim.barrier.maybeCleanUp(
-        () ->
-            bookings.values().stream()
-                .filter(booking -> isLeased)
-                .flatMap(booking -> booking.heldSince().stream())
-                .min(Instant::compareTo)
-                .orElse(Instant.MAX));
+    sim.barrier.maybeCleanUp(() ->
+        bookings.values().stream()
+            .filter(booking -> isLeased)
+            .flatMap(booking -> booking.heldSince().stream())
+            .min(Instant::compareTo)
+            .orElse(Instant.MAX));
     sim.events.after(sim.events.millis(0, 200), this::cleanUp);
   }
 
@@ -100,16 +99,15 @@ final class TccWorkload implements Workload {
 
   @Override
   public Optional<Deployment> next() {
-    return Optional.of(
-        (replica, log, runtime) -> {
-          TccConfig config =
-              TccConfig.defaults().withRuntime(runtime).withOutcomeWait(Duration.ofMillis(300));
-          config = isLeased ? config.leased(LEASE) : config;
-          Participant<?, ?>[] all = participants.toArray(Participant<?, ?>[]::new);
-          return sim.scenario.isExclusive()
-              ? TccCoordinator.open(log, config, all)
-              : TccCoordinator.share(log, config, all);
-        });
+    return Optional.of((replica, log, runtime) -> {
+      TccConfig config =
+          TccConfig.defaults().withRuntime(runtime).withOutcomeWait(Duration.ofMillis(300));
+      config = isLeased ? config.leased(LEASE) : config;
+      Participant<?, ?>[] all = participants.toArray(Participant<?, ?>[]::new);
+      return sim.scenario.isExclusive()
+          ? TccCoordinator.open(log, config, all)
+          : TccCoordinator.share(log, config, all);
+    });
   }
 
   @Override

@@ -81,15 +81,13 @@ final class TwoPhaseWorkload implements Workload {
 
   @Override
   public Optional<Deployment> next() {
-    return Optional.of(
-        (replica, log, runtime) -> {
-          participants.put(
-              replica, servers.stream().map(server -> connect(replica, server)).toList());
-          Participant[] all = participantsOf(replica).toArray(Participant[]::new);
-          return sim.scenario.isExclusive()
-              ? TwoPhaseCoordinator.open(log, config.withRuntime(runtime), all)
-              : TwoPhaseCoordinator.share(log, config.withRuntime(runtime), all);
-        });
+    return Optional.of((replica, log, runtime) -> {
+      participants.put(replica, servers.stream().map(server -> connect(replica, server)).toList());
+      Participant[] all = participantsOf(replica).toArray(Participant[]::new);
+      return sim.scenario.isExclusive()
+          ? TwoPhaseCoordinator.open(log, config.withRuntime(runtime), all)
+          : TwoPhaseCoordinator.share(log, config.withRuntime(runtime), all);
+    });
   }
 
   private Participant connect(Replica replica, SimPostgres server) {
@@ -274,10 +272,9 @@ final class TwoPhaseWorkload implements Workload {
       boolean isUnknowable =
           transfer.writers().size() == 1
               && history.timeline().events().stream()
-                  .anyMatch(
-                      event ->
-                          event.type() == EventType.CONFLICT
-                              && event.detail().startsWith("unknown whether"));
+                  .anyMatch(event ->
+                      event.type() == EventType.CONFLICT
+                          && event.detail().startsWith("unknown whether"));
       if (!isUnknowable) {
         history.checkReports(committed > 0);
       }

@@ -52,13 +52,11 @@ record Audit(List<Report> reports, Map<Order, Status> logged, List<Effect> effec
         found.add(order + ": has effects, but is not in the log");
       }
     }
-    logged.forEach(
-        (order, status) -> {
-          List<Effect> own = byOrder.getOrDefault(order, List.of());
-          check(order, status, own)
-              .ifPresent(
-                  rule -> found.add("%s: %s: %s with %s".formatted(order, rule, status, own)));
-        });
+    logged.forEach((order, status) -> {
+      List<Effect> own = byOrder.getOrDefault(order, List.of());
+      check(order, status, own)
+          .ifPresent(rule -> found.add("%s: %s: %s with %s".formatted(order, rule, status, own)));
+    });
     checkLocks(found);
     return List.copyOf(found);
   }

@@ -51,18 +51,16 @@ final class Service {
           new Service(log, config, new OrderSaga(stepPool, name, arguments[4]), shares);
       try (service.sagas;
           Transfers transfers = new Transfers(log, config, shares)) {
-        Requests.serve(
-            (verb, words) ->
-                switch (verb) {
-                  case "active" -> service.sagas.holdsLog();
-                  case "run" ->
-                      service.run(Order.parse(words.get(0)), Duration.parse(words.get(1)));
-                  case "cancel" -> service.cancel(Order.parse(words.get(0)));
-                  case "signal" -> service.signal(Order.parse(words.get(0)));
-                  case "open-transfers" -> transfers.open(words);
-                  case "transfer" -> transfers.run(words.get(0));
-                  default -> throw new IllegalArgumentException(verb + ": unknown request");
-                });
+        Requests.serve((verb, words) ->
+            switch (verb) {
+              case "active" -> service.sagas.holdsLog();
+              case "run" -> service.run(Order.parse(words.get(0)), Duration.parse(words.get(1)));
+              case "cancel" -> service.cancel(Order.parse(words.get(0)));
+              case "signal" -> service.signal(Order.parse(words.get(0)));
+              case "open-transfers" -> transfers.open(words);
+              case "transfer" -> transfers.run(words.get(0));
+              default -> throw new IllegalArgumentException(verb + ": unknown request");
+            });
       }
     }
   }

@@ -59,13 +59,12 @@ final class Transfers implements AutoCloseable {
     TwoPhaseCoordinator coordinator =
         shares ? requireNonNull(replica) : requireNonNull(standby).get();
     return Status.of(
-        coordinator.run(
-            tx -> {
-              for (Participant bank : banks) {
-                Sql.execute(tx.connection(bank), "insert into transfer values (?)", id);
-              }
-              return id;
-            }));
+        coordinator.run(tx -> {
+          for (Participant bank : banks) {
+            Sql.execute(tx.connection(bank), "insert into transfer values (?)", id);
+          }
+          return id;
+        }));
   }
 
   @Override

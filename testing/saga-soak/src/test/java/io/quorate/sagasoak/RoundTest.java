@@ -24,9 +24,8 @@ class RoundTest {
     List<Round> rounds = Round.plan(earlier, Duration.ofSeconds(seconds), seed);
     assertThat(
             rounds.stream()
-                .map(
-                    round ->
-                        round.initial() + " " + round.mode() + " " + round.length().toSeconds())
+                .map(round ->
+                    round.initial() + " " + round.mode() + " " + round.length().toSeconds())
                 .collect(Collectors.joining("; ")))
         .isEqualTo(expected);
   }

@@ -82,12 +82,11 @@ final class Probe implements AutoCloseable {
 
     @Override
     public void put(URI uri, Map<String, List<String>> responseHeaders) {
-      responseHeaders.forEach(
-          (name, values) -> {
-            if (name.equalsIgnoreCase(TxHeaders.RECEIPT)) {
-              latestHeader.set(String.join(", ", values));
-            }
-          });
+      responseHeaders.forEach((name, values) -> {
+        if (name.equalsIgnoreCase(TxHeaders.RECEIPT)) {
+          latestHeader.set(String.join(", ", values));
+        }
+      });
     }
   }
 }

@@ -155,11 +155,10 @@ final class ArchiveTest {
             .start()) {
       etcd.awaitReady("etcd: ready");
       assertThat(quorate("raft", "status", peer, "--wait").runSuccessfully()).contains("leader");
-      etcd.awaitReady(
-          () ->
-              quorate("registry", "list", "--etcd=" + clients, "--json")
-                  .run()
-                  .equals(new Result(0, "{\"services\":{}}\n")));
+      etcd.awaitReady(() ->
+          quorate("registry", "list", "--etcd=" + clients, "--json")
+              .run()
+              .equals(new Result(0, "{\"services\":{}}\n")));
     }
     assertThat(log).content().containsPattern("(?m)^\\d{4}-\\S+ .* INFO io\\.quorate\\.");
   }

@@ -74,32 +74,29 @@ final class MistypedUrlTest {
   @ValueSource(strings = {"jdbc:postgresql", "jdbc:mysql", "jdbc:mariadb", "jdbc:other"})
   void a_command_masks_the_exceptions_of_drivers(String scheme) {
     assertThat(urls(scheme))
-        .allSatisfy(
-            url -> {
-              String failure = outputOf(() -> DriverManager.getConnection(url));
-              assertThat(Passwords.of(List.of(url)).mask(failure))
-                  .contains("Exception")
-                  .doesNotContain(WORDS);
-            });
+        .allSatisfy(url -> {
+          String failure = outputOf(() -> DriverManager.getConnection(url));
+          assertThat(Passwords.of(List.of(url)).mask(failure))
+              .contains("Exception")
+              .doesNotContain(WORDS);
+        });
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"jdbc:postgresql", "jdbc:mysql", "jdbc:mariadb", "jdbc:other"})
   void the_log_masks_the_exceptions_of_an_applications_data_source(String scheme) {
     assertThat(urls(scheme))
-        .allSatisfy(
-            url -> {
-              var source =
-                  (DataSource)
-                      Proxy.newProxyInstance(
-                          getClass().getClassLoader(),
-                          new Class<?>[] {DataSource.class},
-                          (proxy, method, arguments) -> DriverManager.getConnection(url));
-              Throwable failure =
-                  catchThrowable(
-                      () -> JdbcTransactionLog.open(JdbcLogConfig.builder(source).build()));
-              assertThat(Throwables.getStackTrace(failure)).doesNotContain(WORDS);
-            });
+        .allSatisfy(url -> {
+          var source =
+              (DataSource)
+                  Proxy.newProxyInstance(
+                      getClass().getClassLoader(),
+                      new Class<?>[] {DataSource.class},
+                      (proxy, method, arguments) -> DriverManager.getConnection(url));
+          Throwable failure =
+              catchThrowable(() -> JdbcTransactionLog.open(JdbcLogConfig.builder(source).build()));
+          assertThat(Throwables.getStackTrace(failure)).doesNotContain(WORDS);
+        });
   }
 
   @Test

@@ -160,13 +160,12 @@ final class ParticipantToolTest {
   void names_a_participant_that_responds_correctly_but_applies_a_try_twice() throws Exception {
     Set<TxId> reserved = ConcurrentHashMap.newKeySet();
     Result result =
-        check(
-            (ref, body) -> {
-              Verdict verdict = correct(ref, body);
-              boolean isReserved = ref.phase() == Phase.TRY && verdict instanceof Verdict.Ok;
-              free.addAndGet(isReserved && !reserved.add(ref.tx()) ? -1 : 0);
-              return verdict;
-            });
+        check((ref, body) -> {
+          Verdict verdict = correct(ref, body);
+          boolean isReserved = ref.phase() == Phase.TRY && verdict instanceof Verdict.Ok;
+          free.addAndGet(isReserved && !reserved.add(ref.tx()) ? -1 : 0);
+          return verdict;
+        });
 
     assertThat(faults(result))
         .startsWith(
@@ -178,11 +177,10 @@ final class ParticipantToolTest {
   @Test
   void names_a_participant_that_releases_what_it_never_reserved() throws Exception {
     Result result =
-        check(
-            (ref, body) -> {
-              free.addAndGet(isEmptyRollback(ref) ? 1 : 0);
-              return correct(ref, body);
-            });
+        check((ref, body) -> {
+          free.addAndGet(isEmptyRollback(ref) ? 1 : 0);
+          return correct(ref, body);
+        });
 
     assertThat(faults(result))
         .containsExactly(
@@ -206,12 +204,11 @@ final class ParticipantToolTest {
   void names_a_participant_that_ignores_the_fencing_token() throws Exception {
     Epoch any = new Epoch("any", 1);
     Result result =
-        check(
-            (ref, body) ->
-                correct(
-                    new BranchRef(
-                        ref.tx(), ref.branch(), ref.phase(), ref.attempt(), any, ref.startedAt()),
-                    body));
+        check((ref, body) ->
+            correct(
+                new BranchRef(
+                    ref.tx(), ref.branch(), ref.phase(), ref.attempt(), any, ref.startedAt()),
+                body));
 
     assertThat(faults(result))
         .containsExactly(
@@ -222,13 +219,10 @@ final class ParticipantToolTest {
   @Test
   void names_a_participant_that_does_not_store_its_result() throws Exception {
     Result result =
-        check(
-            (ref, body) -> {
-              Verdict verdict = correct(ref, body);
-              return verdict instanceof Verdict.Ok
-                  ? new Verdict.Ok(new byte[ref.attempt()])
-                  : verdict;
-            });
+        check((ref, body) -> {
+          Verdict verdict = correct(ref, body);
+          return verdict instanceof Verdict.Ok ? new Verdict.Ok(new byte[ref.attempt()]) : verdict;
+        });
 
     assertThat(faults(result).getFirst())
         .startsWith("FAIL  repeated try: the repeated try returned a different body");
@@ -255,9 +249,8 @@ final class ParticipantToolTest {
   @Test
   void names_a_participant_that_omits_the_receipt_of_some_calls() throws Exception {
     Result result =
-        check(
-            (ref, body) ->
-                ref.phase() == Phase.CONFIRM ? withoutReceipt(ref, body) : correct(ref, body));
+        check((ref, body) ->
+            ref.phase() == Phase.CONFIRM ? withoutReceipt(ref, body) : correct(ref, body));
 
     assertThat(faultsWithoutIds(result))
         .containsExactly(
@@ -268,14 +261,13 @@ final class ParticipantToolTest {
   @Test
   void names_a_participant_whose_repeated_empty_cancel_claims_to_have_applied() throws Exception {
     Result result =
-        check(
-            (ref, body) -> {
-              if (!isEmptyRollback(ref) || ref.attempt() == 1) {
-                return correct(ref, body);
-              }
-              Receipt.APPLIED.issue(ref);
-              return withoutReceipt(ref, body);
-            });
+        check((ref, body) -> {
+          if (!isEmptyRollback(ref) || ref.attempt() == 1) {
+            return correct(ref, body);
+          }
+          Receipt.APPLIED.issue(ref);
+          return withoutReceipt(ref, body);
+        });
 
     assertThat(faultsWithoutIds(result))
         .containsExactly(
@@ -287,12 +279,11 @@ final class ParticipantToolTest {
   void receipts_with_a_wrong_key_do_not_pass_for_none() throws Exception {
     HttpHandler participant = TxHttp.participant(this::withoutReceipt);
     Result result =
-        check(
-            exchange -> {
-              String quoted = exchange.getRequestHeaders().getFirst("Idempotency-Key");
-              exchange.getResponseHeaders().set("Tx-Receipt", "applied " + quoted);
-              participant.handle(exchange);
-            });
+        check(exchange -> {
+          String quoted = exchange.getRequestHeaders().getFirst("Idempotency-Key");
+          exchange.getResponseHeaders().set("Tx-Receipt", "applied " + quoted);
+          participant.handle(exchange);
+        });
 
     assertThat(faultsWithoutIds(result))
         .singleElement()
@@ -308,22 +299,21 @@ final class ParticipantToolTest {
     Set<String> takenOver = ConcurrentHashMap.newKeySet();
     HttpHandler participant = TxHttp.participant(this::withoutReceipt);
     Result result =
-        check(
-            exchange -> {
-              String id = exchange.getRequestHeaders().getFirst("Tx-Id");
-              if ("10".equals(exchange.getRequestHeaders().getFirst("Tx-Epoch"))) {
-                takenOver.add(id);
-              } else if (takenOver.contains(id)) {
-                try (exchange) {
-                  exchange.getRequestBody().readAllBytes();
-                  if (status > 0) { // Otherwise the connection breaks.
-                    exchange.sendResponseHeaders(status, -1);
-                  }
-                }
-                return;
+        check(exchange -> {
+          String id = exchange.getRequestHeaders().getFirst("Tx-Id");
+          if ("10".equals(exchange.getRequestHeaders().getFirst("Tx-Epoch"))) {
+            takenOver.add(id);
+          } else if (takenOver.contains(id)) {
+            try (exchange) {
+              exchange.getRequestBody().readAllBytes();
+              if (status > 0) { // Otherwise the connection breaks.
+                exchange.sendResponseHeaders(status, -1);
               }
-              participant.handle(exchange);
-            });
+            }
+            return;
+          }
+          participant.handle(exchange);
+        });
 
     assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
     assertThat(result.output()).contains((exitCode == 0 ? "ok    " : "FAIL  ") + "stale fencing");

@@ -183,32 +183,26 @@ class JtaTransactionsTest {
     JdbcTemplate atA = new JdbcTemplate(a);
     JdbcTemplate atB = new JdbcTemplate(b);
 
-    required.executeWithoutResult(
-        status -> {
-          atA.update("insert into note values (?)", "spring");
-          atB.update("insert into note values (?)", "spring");
-          requiresNew.executeWithoutResult(
-              inner -> atA.update("insert into note values ('apart')"));
-        });
+    required.executeWithoutResult(status -> {
+      atA.update("insert into note values (?)", "spring");
+      atB.update("insert into note values (?)", "spring");
+      requiresNew.executeWithoutResult(inner -> atA.update("insert into note values ('apart')"));
+    });
     assertThat(notes(a)).containsExactly("apart", "spring");
     assertThat(notes(b)).containsExactly("spring");
 
-    assertThatThrownBy(
-            () ->
-                required.executeWithoutResult(
-                    status -> {
-                      atA.update("delete from note");
-                      atB.update("insert into note values ('spring')");
-                    }))
+    assertThatThrownBy(() ->
+            required.executeWithoutResult(status -> {
+              atA.update("delete from note");
+              atB.update("insert into note values ('spring')");
+            }))
         .hasMessageContaining("duplicate key");
-    assertThatThrownBy(
-            () ->
-                required.executeWithoutResult(
-                    status -> {
-                      atA.update("delete from note");
-                      assertThatThrownBy(() -> atB.update("insert into note values ('spring')"))
-                          .hasMessageContaining("duplicate key");
-                    }))
+    assertThatThrownBy(() ->
+            required.executeWithoutResult(status -> {
+              atA.update("delete from note");
+              assertThatThrownBy(() -> atB.update("insert into note values ('spring')"))
+                  .hasMessageContaining("duplicate key");
+            }))
         .as("a swallowed error is detected at commit")
         .isInstanceOf(UnexpectedRollbackException.class);
     assertThat(notes(a)).containsExactly("apart", "spring");

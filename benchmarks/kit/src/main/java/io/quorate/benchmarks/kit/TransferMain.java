@@ -95,42 +95,38 @@ public final class TransferMain {
     switch (command) {
       case MOVE -> transactAndReport((first, second) -> Banks.move(first, second, 0, CENTS));
       case MOVE_AFTER_FAILURE ->
-          transactAndReport(
-              (first, second) -> {
-                Banks.move(first, second, 0, CENTS);
-                executeIgnoringFailure(first, "select 1 / 0");
-              });
+          transactAndReport((first, second) -> {
+            Banks.move(first, second, 0, CENTS);
+            executeIgnoringFailure(first, "select 1 / 0");
+          });
       case MOVE_AND_COMMIT -> moveAndFail((first, second) -> execute(first, "commit"));
       case MOVE_AND_COMMIT_BY_METADATA ->
           moveAndFail((first, second) -> first.getMetaData().getConnection().commit());
       case MOVE_AND_CREATE_TABLE ->
           moveAndFail((first, second) -> execute(second, "create table audit (id int)"));
       case MOVE_WITHOUT_DEBIT ->
-          transactAndReport(
-              (first, second) -> {
-                Banks.move(first, second, 0, 0);
-                executeIgnoringFailure(
-                    first, "update account set cents = cents - 10 / id where id = 0");
-                execute(second, "update account set cents = cents + " + CENTS + " where id = 0");
-              });
+          transactAndReport((first, second) -> {
+            Banks.move(first, second, 0, 0);
+            executeIgnoringFailure(
+                first, "update account set cents = cents - 10 / id where id = 0");
+            execute(second, "update account set cents = cents + " + CENTS + " where id = 0");
+          });
       case CHOOSE_TENANT ->
-          transactAndReport(
-              (first, second) ->
-                  execute(
-                      first,
-                      "create schema tenant; create table tenant.account as table account; set"
-                          + " search_path = tenant"));
+          transactAndReport((first, second) ->
+              execute(
+                  first,
+                  "create schema tenant; create table tenant.account as table account; set"
+                      + " search_path = tenant"));
       case CLOSE -> close();
     }
   }
 
   private void moveAndFail(TransferSubject.Work beforeFailure) {
-    transactAndReport(
-        (first, second) -> {
-          Banks.move(first, second, 0, CENTS);
-          beforeFailure.in(first, second);
-          throw new SQLException("simulated application failure");
-        });
+    transactAndReport((first, second) -> {
+      Banks.move(first, second, 0, CENTS);
+      beforeFailure.in(first, second);
+      throw new SQLException("simulated application failure");
+    });
   }
 
   private static void execute(Connection connection, String sql) throws SQLException {

@@ -64,17 +64,16 @@ final class ProposalDriverTest {
         firstWindow.complete(null);
       }
       CompletableFuture<Void> proposal = new CompletableFuture<>();
-      executor.execute(
-          () -> {
-            firstWindow.join();
-            long until = System.nanoTime() + delayNanos;
-            while (System.nanoTime() < until) {
-              LockSupport.parkNanos(until - System.nanoTime());
-            }
-            inFlight.decrementAndGet();
-            completed.incrementAndGet();
-            proposal.complete(null);
-          });
+      executor.execute(() -> {
+        firstWindow.join();
+        long until = System.nanoTime() + delayNanos;
+        while (System.nanoTime() < until) {
+          LockSupport.parkNanos(until - System.nanoTime());
+        }
+        inFlight.decrementAndGet();
+        completed.incrementAndGet();
+        proposal.complete(null);
+      });
       return proposal;
     }
 
@@ -172,10 +171,9 @@ final class ProposalDriverTest {
           public CompletableFuture<?> propose(byte[] payload) {
             if (ByteBuffer.wrap(payload).getLong() == 0) {
               return last.completeOnTimeout(null, 300, TimeUnit.MILLISECONDS)
-                  .thenRun(
-                      () -> {
-                        throw new IllegalArgumentException("too late");
-                      });
+                  .thenRun(() -> {
+                    throw new IllegalArgumentException("too late");
+                  });
             }
             return CompletableFuture.completedFuture(null);
           }

@@ -195,13 +195,12 @@ final class Containers {
       out.path().enter();
       Map<String, @Nullable Object> sorted = new TreeMap<>();
       ((Map<?, ?>) value)
-          .forEach(
-              (key, element) -> {
-                if (!(key instanceof String text)) {
-                  throw out.path().error("key " + key + " (expected: a string)");
-                }
-                sorted.put(text, element);
-              });
+          .forEach((key, element) -> {
+            if (!(key instanceof String text)) {
+              throw out.path().error("key " + key + " (expected: a string)");
+            }
+            sorted.put(text, element);
+          });
       out.ascii('{');
       boolean first = true;
       for (Map.Entry<String, @Nullable Object> entry : sorted.entrySet()) {

@@ -45,15 +45,14 @@ public interface Inquiry {
     public static Finding of(Optional<? extends Outcome<?>> outcome, long epoch) {
       Fate fate =
           outcome
-              .<Fate>map(
-                  known ->
-                      switch (known) {
-                        case Outcome.Done<?> done -> Fate.DONE;
-                        case Outcome.Undone<?> undone -> Fate.UNDONE;
-                        case Outcome.Pending<?> pending -> Fate.UNFINISHED;
-                        case Outcome.Parked<?> parked -> Fate.UNFINISHED;
-                        case Outcome.Hazard<?> hazard -> Fate.UNFINISHED;
-                      })
+              .<Fate>map(known ->
+                  switch (known) {
+                    case Outcome.Done<?> done -> Fate.DONE;
+                    case Outcome.Undone<?> undone -> Fate.UNDONE;
+                    case Outcome.Pending<?> pending -> Fate.UNFINISHED;
+                    case Outcome.Parked<?> parked -> Fate.UNFINISHED;
+                    case Outcome.Hazard<?> hazard -> Fate.UNFINISHED;
+                  })
               .orElse(Fate.UNKNOWN);
       return new Finding(fate, epoch);
     }

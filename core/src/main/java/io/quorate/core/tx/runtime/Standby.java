@@ -69,13 +69,12 @@ public final class Standby<C extends AutoCloseable> implements AutoCloseable {
    */
   public C get() {
     return active()
-        .orElseThrow(
-            () ->
-                new CoordinatorStoppedException(
-                    loop.isClosed()
-                        ? "the coordinator was closed"
-                        : "this instance is a standby: " + why,
-                    null));
+        .orElseThrow(() ->
+            new CoordinatorStoppedException(
+                loop.isClosed()
+                    ? "the coordinator was closed"
+                    : "this instance is a standby: " + why,
+                null));
   }
 
   private Duration keepOpen() throws Exception {

@@ -84,17 +84,16 @@ class CodecProperties {
             Codec.of(Holders.class), Values::holders,
             Codec.of(Scalars.class), Values::scalars,
             Codec.of(Times.class), Values::times);
-    drawn.forEach(
-        (codec, draw) -> {
-          for (long seed = 0; seed < SEEDS; seed++) {
-            byte[] bytes = encoded(codec, draw.apply(new Values(seed)));
-            Random random = new Random(seed);
-            bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-            assertDecodedOrRejected(seed, codec, bytes);
-            assertDecodedOrRejected(
-                seed, codec, java.util.Arrays.copyOf(bytes, random.nextInt(bytes.length)));
-          }
-        });
+    drawn.forEach((codec, draw) -> {
+      for (long seed = 0; seed < SEEDS; seed++) {
+        byte[] bytes = encoded(codec, draw.apply(new Values(seed)));
+        Random random = new Random(seed);
+        bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+        assertDecodedOrRejected(seed, codec, bytes);
+        assertDecodedOrRejected(
+            seed, codec, java.util.Arrays.copyOf(bytes, random.nextInt(bytes.length)));
+      }
+    });
   }
 
   @SuppressWarnings("unchecked") // each codec is paired with values of its type

@@ -118,17 +118,15 @@ class TxHeadersTest {
     headers.remove(name);
     refused(headers, name + ": missing");
     assertThatExceptionOfType(MalformedHeaderException.class)
-        .isThrownBy(
-            () ->
-                TxHeaders.parse(
-                    asked -> {
-                      List<String> values = new ArrayList<>();
-                      values.add(TxHeaders.render(Refs.ref(Phase.TRY)).get(asked));
-                      if (asked.equals(name)) {
-                        values.add(values.get(0));
-                      }
-                      return values;
-                    }))
+        .isThrownBy(() ->
+            TxHeaders.parse(asked -> {
+              List<String> values = new ArrayList<>();
+              values.add(TxHeaders.render(Refs.ref(Phase.TRY)).get(asked));
+              if (asked.equals(name)) {
+                values.add(values.get(0));
+              }
+              return values;
+            }))
         .withMessage(name + ": 2 values (expected: one)");
   }
 

@@ -36,11 +36,10 @@ class CallScopeTest {
   }
 
   private Relay relay() {
-    return Relay.of(
-        ref -> {
-          seen.add("works");
-          return Relay.ok();
-        });
+    return Relay.of(ref -> {
+      seen.add("works");
+      return Relay.ok();
+    });
   }
 
   /** Records when its scopes are entered and closed. */

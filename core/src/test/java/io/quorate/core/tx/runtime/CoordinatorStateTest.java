@@ -34,10 +34,9 @@ class CoordinatorStateTest {
   private final RuntimeConfig watched =
       Rig.QUICK
           .withLease(Duration.ofSeconds(1))
-          .withListener(
-              state -> {
-                throw new AssertionError("a listener's own");
-              })
+          .withListener(state -> {
+            throw new AssertionError("a listener's own");
+          })
           .withListener(notifications::add);
 
   @BeforeEach

@@ -86,12 +86,11 @@ class FailureIsolationTest {
   }
 
   private Relay counting(CountDownLatch resumed) {
-    return Relay.of(
-        ref -> {
-          ended.add(ref.tx());
-          resumed.countDown();
-          return Relay.ok();
-        });
+    return Relay.of(ref -> {
+      ended.add(ref.tx());
+      resumed.countDown();
+      return Relay.ok();
+    });
   }
 
   private void awaitEnd(TxId tx) {
@@ -157,20 +156,18 @@ class FailureIsolationTest {
     CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              callStarted.countDown();
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          callStarted.countDown();
+          await(go);
+          return Relay.ok();
+        });
     try (TransactionRuntime runtime = rig.open(CONFIG, relay)) {
       var answer = start(runtime, "a", "2");
       await(callStarted);
       AtomicBoolean once = new AtomicBoolean();
       rig.log.unreadable(tx("a"), () -> new IllegalStateException("a bad cell"));
-      rig.log.plan(
-          records ->
-              once.compareAndSet(false, true) ? FaultyLog.Fault.UNAVAILABLE : FaultyLog.Fault.NONE);
+      rig.log.plan(records ->
+          once.compareAndSet(false, true) ? FaultyLog.Fault.UNAVAILABLE : FaultyLog.Fault.NONE);
       go.countDown();
       assertThat(get(answer)).isInstanceOf(Outcome.Pending.class);
       await().until(() -> attempts(runtime) == 1);
@@ -212,13 +209,12 @@ class FailureIsolationTest {
   void an_error_in_a_running_transaction_quarantines_it_temporarily() throws Exception {
     AtomicInteger appends = new AtomicInteger();
     try (TransactionRuntime runtime = rig.open(CONFIG, counting(new CountDownLatch(0)))) {
-      rig.log.plan(
-          records -> {
-            if (appends.incrementAndGet() == 2) {
-              throw new OutOfMemoryError("Java heap space");
-            }
-            return FaultyLog.Fault.NONE;
-          });
+      rig.log.plan(records -> {
+        if (appends.incrementAndGet() == 2) {
+          throw new OutOfMemoryError("Java heap space");
+        }
+        return FaultyLog.Fault.NONE;
+      });
       Outcome<byte[]> outcome = get(start(runtime, "a", "1"));
       assertThat(outcome)
           .isInstanceOfSatisfying(
@@ -237,13 +233,12 @@ class FailureIsolationTest {
   void the_recovery_loop_survives_exceptions_and_errors() throws Exception {
     writeUnfinished("a");
     AtomicInteger failures = new AtomicInteger();
-    rig.log.pollsFail(
-        () ->
-            switch (failures.incrementAndGet()) {
-              case 1 -> new StackOverflowError("deep");
-              case 2 -> new IllegalStateException("odd");
-              default -> null;
-            });
+    rig.log.pollsFail(() ->
+        switch (failures.incrementAndGet()) {
+          case 1 -> new StackOverflowError("deep");
+          case 2 -> new IllegalStateException("odd");
+          default -> null;
+        });
     CountDownLatch resumed = new CountDownLatch(1);
     try (TransactionRuntime runtime = rig.open(CONFIG, counting(resumed))) {
       await(resumed);
@@ -299,22 +294,20 @@ class FailureIsolationTest {
             new Relay("relay", 1, Duration.ofHours(1), ref -> new Verdict.Unknown("timeout")))) {
       get(start(runtime, "a", "1"));
       CountDownLatch waiting = new CountDownLatch(1);
-      rig.log.plan(
-          records -> {
-            await(waiting);
-            return FaultyLog.Fault.UNAVAILABLE;
-          });
+      rig.log.plan(records -> {
+        await(waiting);
+        return FaultyLog.Fault.UNAVAILABLE;
+      });
       // The handler runs on the transaction's thread, before that has finished handling the
       // failure.
       CompletableFuture<Standing> second =
           runtime
               .cancel(tx("a"), "once")
-              .handle(
-                  (standing, unavailable) -> {
-                    assertThat(unavailable).isInstanceOf(LogUnavailableException.class);
-                    rig.log.plan(records -> FaultyLog.Fault.NONE);
-                    return runtime.cancel(tx("a"), "twice");
-                  })
+              .handle((standing, unavailable) -> {
+                assertThat(unavailable).isInstanceOf(LogUnavailableException.class);
+                rig.log.plan(records -> FaultyLog.Fault.NONE);
+                return runtime.cancel(tx("a"), "twice");
+              })
               .thenCompose(asked -> asked);
       waiting.countDown();
       assertThat(get(second).outcome()).isInstanceOf(Outcome.Undone.class);
@@ -366,11 +359,10 @@ class FailureIsolationTest {
           return failure.thrown.get();
         });
     Relay relay =
-        Relay.of(
-            ref -> {
-              await(finish);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          await(finish);
+          return Relay.ok();
+        });
     try (TransactionRuntime runtime = rig.open(CONFIG, relay)) {
       await(loading);
       var outcome = start(runtime, "a", "1");
@@ -401,11 +393,10 @@ class FailureIsolationTest {
       rig.log.heal(tx("sick"));
       CountDownLatch starting = new CountDownLatch(1);
       CountDownLatch retried = new CountDownLatch(1);
-      rig.log.afterNextRead.set(
-          () -> {
-            starting.countDown();
-            await(retried);
-          });
+      rig.log.afterNextRead.set(() -> {
+        starting.countDown();
+        await(retried);
+      });
       var rejected = start(runtime, "sick", "2");
       await(starting);
 

@@ -27,11 +27,10 @@ class LoaderTest {
   @TempDir Path directory;
   private final AtomicInteger calls = new AtomicInteger();
   private final Relay relay =
-      Relay.of(
-          ref -> {
-            calls.incrementAndGet();
-            return Relay.ok();
-          });
+      Relay.of(ref -> {
+        calls.incrementAndGet();
+        return Relay.ok();
+      });
 
   private void enlist(Rig rig) throws Exception {
     Epoch epoch = rig.log.acquire("rig", Duration.ofSeconds(10));
@@ -56,11 +55,10 @@ class LoaderTest {
       enlist(rig);
       CountDownLatch hasRead = new CountDownLatch(1);
       CountDownLatch isQueued = new CountDownLatch(1);
-      rig.log.afterNextRead.set(
-          () -> {
-            hasRead.countDown();
-            await(isQueued);
-          });
+      rig.log.afterNextRead.set(() -> {
+        hasRead.countDown();
+        await(isQueued);
+      });
       try (TransactionRuntime runtime = rig.open(relay)) {
         await(hasRead);
         var outcome = start(runtime, "a", "1");

@@ -53,11 +53,10 @@ class LogLossTest {
   }
 
   private Relay succeeding() {
-    return Relay.of(
-        ref -> {
-          called.add(ref.branch());
-          return Relay.ok();
-        });
+    return Relay.of(ref -> {
+      called.add(ref.branch());
+      return Relay.ok();
+    });
   }
 
   @Test
@@ -70,11 +69,10 @@ class LogLossTest {
           called.clear();
           int seq = at;
           AtomicBoolean once = new AtomicBoolean();
-          rig.log.plan(
-              records ->
-                  records.getFirst().seq() == seq && once.compareAndSet(false, true)
-                      ? fault
-                      : FaultyLog.Fault.NONE);
+          rig.log.plan(records ->
+              records.getFirst().seq() == seq && once.compareAndSet(false, true)
+                  ? fault
+                  : FaultyLog.Fault.NONE);
           String id = fault + "-" + at;
           assertThat(get(start(runtime, id, "3"))).isInstanceOf(Outcome.Done.class);
           assertThat(once).isTrue();
@@ -91,13 +89,12 @@ class LogLossTest {
     CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              called.add(ref.branch() + "#" + ref.attempt());
-              callStarted.countDown();
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          called.add(ref.branch() + "#" + ref.attempt());
+          callStarted.countDown();
+          await(go);
+          return Relay.ok();
+        });
     try (TransactionRuntime runtime = rig.open(relay)) {
       var result = start(runtime, "a", "2");
       await(callStarted);
@@ -118,12 +115,11 @@ class LogLossTest {
     CountDownLatch callStarted = new CountDownLatch(2);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              callStarted.countDown();
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          callStarted.countDown();
+          await(go);
+          return Relay.ok();
+        });
     try (TransactionRuntime runtime = rig.open(relay)) {
       var a = start(runtime, "a", "1");
       var b = start(runtime, "b", "1");
@@ -148,20 +144,19 @@ class LogLossTest {
     CountDownLatch interrupted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              callStarted.countDown();
-              if (ref.tx().equals(tx("trigger"))) {
-                await(go);
-                return Relay.ok();
-              }
-              try {
-                new CountDownLatch(1).await();
-              } catch (InterruptedException wanted) {
-                interrupted.countDown();
-              }
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          callStarted.countDown();
+          if (ref.tx().equals(tx("trigger"))) {
+            await(go);
+            return Relay.ok();
+          }
+          try {
+            new CountDownLatch(1).await();
+          } catch (InterruptedException wanted) {
+            interrupted.countDown();
+          }
+          return Relay.ok();
+        });
     TransactionRuntime runtime = rig.open(relay);
     var trigger = start(runtime, "trigger", "1");
     var other = start(runtime, "other", "1");
@@ -185,12 +180,11 @@ class LogLossTest {
   void a_failed_renewal_is_retried_but_a_fenced_one_stops_the_runtime() throws Exception {
     CountDownLatch callStarted = new CountDownLatch(1);
     Relay stuck =
-        Relay.of(
-            ref -> {
-              callStarted.countDown();
-              await(new CountDownLatch(1));
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          callStarted.countDown();
+          await(new CountDownLatch(1));
+          return Relay.ok();
+        });
     RuntimeConfig config =
         Rig.QUICK.withLease(Duration.ofSeconds(1)).withPollInterval(Duration.ofMinutes(1));
     TransactionRuntime runtime = rig.open(config, stuck);
@@ -211,12 +205,11 @@ class LogLossTest {
     CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              callStarted.countDown();
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          callStarted.countDown();
+          await(go);
+          return Relay.ok();
+        });
     TransactionRuntime runtime = rig.open(relay);
     var result = start(runtime, "a", "1");
     await(callStarted);
@@ -241,16 +234,15 @@ class LogLossTest {
     // close.
     Set<TxId> seen = ConcurrentHashMap.newKeySet();
     Relay relay =
-        Relay.of(
-            ref -> {
-              if (closed.get()) {
-                late.incrementAndGet();
-              }
-              if (seen.add(ref.tx())) {
-                callStarted.countDown();
-              }
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          if (closed.get()) {
+            late.incrementAndGet();
+          }
+          if (seen.add(ref.tx())) {
+            callStarted.countDown();
+          }
+          return Relay.ok();
+        });
     RuntimeConfig noCloseWait = Rig.QUICK.withCloseWait(Duration.ZERO);
     TransactionRuntime runtime = rig.open(noCloseWait, relay);
     List<CompletableFuture<Outcome<byte[]>>> results = new ArrayList<>();
@@ -277,23 +269,21 @@ class LogLossTest {
     CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              callStarted.countDown();
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          callStarted.countDown();
+          await(go);
+          return Relay.ok();
+        });
     TransactionRuntime runtime = rig.open(relay);
     var result = start(runtime, "a", "1");
     await(callStarted);
     AtomicBoolean kept = new AtomicBoolean();
     Thread closer =
-        Thread.startVirtualThread(
-            () -> {
-              Thread.currentThread().interrupt();
-              runtime.close();
-              kept.set(Thread.interrupted());
-            });
+        Thread.startVirtualThread(() -> {
+          Thread.currentThread().interrupt();
+          runtime.close();
+          kept.set(Thread.interrupted());
+        });
     await().until(() -> !runtime.engine().lifecycle().isRunning());
     assertThatThrownBy(() -> start(runtime, "b", "1"))
         .isInstanceOf(CoordinatorStoppedException.class);
@@ -312,11 +302,10 @@ class LogLossTest {
             Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(1)).attempts(3),
             delay -> {});
     LogRecord begin = succeeding().enlist(tx("a"), input("1"), rig.log.now());
-    rig.log.plan(
-        records -> {
-          rig.log.unavailable(true);
-          return FaultyLog.Fault.LOST_ANSWER;
-        });
+    rig.log.plan(records -> {
+      rig.log.unavailable(true);
+      return FaultyLog.Fault.LOST_ANSWER;
+    });
     assertThatThrownBy(() -> writer.append(epoch, List.of(begin)))
         .isInstanceOf(IndeterminateException.class);
     rig.log.unavailable(false);
@@ -330,18 +319,17 @@ class LogLossTest {
     LogRecord mine = succeeding().enlist(tx("a"), input("1"), rig.log.now());
     LogRecord theirs = succeeding().enlist(tx("a"), input("2"), rig.log.now());
     AtomicBoolean once = new AtomicBoolean();
-    rig.log.plan(
-        records -> {
-          if (records.getFirst().equals(mine) && once.compareAndSet(false, true)) {
-            try {
-              rig.log.append(epoch, List.of(theirs));
-            } catch (Exception impossible) {
-              throw new AssertionError(impossible);
-            }
-            return FaultyLog.Fault.LOST_RECORDS;
-          }
-          return FaultyLog.Fault.NONE;
-        });
+    rig.log.plan(records -> {
+      if (records.getFirst().equals(mine) && once.compareAndSet(false, true)) {
+        try {
+          rig.log.append(epoch, List.of(theirs));
+        } catch (Exception impossible) {
+          throw new AssertionError(impossible);
+        }
+        return FaultyLog.Fault.LOST_RECORDS;
+      }
+      return FaultyLog.Fault.NONE;
+    });
     assertThatThrownBy(() -> writer.append(epoch, List.of(mine)))
         .isInstanceOf(SequenceConflictException.class);
     assertThat(rig.log.read(tx("a"))).containsExactly(theirs);
@@ -351,17 +339,15 @@ class LogLossTest {
   void a_call_is_repeated_only_if_its_result_could_not_be_recorded() throws Exception {
     ConcurrentHashMap<String, Integer> calls = new ConcurrentHashMap<>();
     Relay relay =
-        Relay.of(
-            ref -> {
-              calls.merge(ref.tx() + "/" + ref.branch(), 1, Integer::sum);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          calls.merge(ref.tx() + "/" + ref.branch(), 1, Integer::sum);
+          return Relay.ok();
+        });
     AtomicInteger failures = new AtomicInteger();
-    rig.log.plan(
-        records ->
-            records.getFirst().seq() > 0 && failures.incrementAndGet() % 3 == 0
-                ? FaultyLog.Fault.UNAVAILABLE
-                : FaultyLog.Fault.NONE);
+    rig.log.plan(records ->
+        records.getFirst().seq() > 0 && failures.incrementAndGet() % 3 == 0
+            ? FaultyLog.Fault.UNAVAILABLE
+            : FaultyLog.Fault.NONE);
     try (TransactionRuntime runtime = rig.open(relay)) {
       for (int i = 0; i < 30; i++) {
         String id = "a-" + i;

@@ -54,28 +54,26 @@ class RecoveryLoopTest {
   }
 
   private static Relay signalling(Set<TxId> ended, CountDownLatch latch) {
-    return Relay.of(
-        ref -> {
-          if (ended.add(ref.tx())) {
-            latch.countDown();
-          }
-          return Relay.ok();
-        });
+    return Relay.of(ref -> {
+      if (ended.add(ref.tx())) {
+        latch.countDown();
+      }
+      return Relay.ok();
+    });
   }
 
   @Test
   void the_next_runtime_finishes_an_unfinished_transaction() throws Exception {
     CountDownLatch inFlight = new CountDownLatch(1);
     Relay stuck =
-        Relay.of(
-            ref -> {
-              if (ref.branch().equals("leg-0")) {
-                return Relay.ok();
-              }
-              inFlight.countDown();
-              await(new CountDownLatch(1));
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          if (ref.branch().equals("leg-0")) {
+            return Relay.ok();
+          }
+          inFlight.countDown();
+          await(new CountDownLatch(1));
+          return Relay.ok();
+        });
     TransactionRuntime first = rig.open(Rig.QUICK.withCloseWait(Duration.ZERO), stuck);
     var result = start(first, "a", "3");
     await(inFlight);
@@ -85,11 +83,10 @@ class RecoveryLoopTest {
     rig.reopenLog();
     ConcurrentHashMap<String, Integer> calls = new ConcurrentHashMap<>();
     Relay succeeding =
-        Relay.of(
-            ref -> {
-              calls.merge(ref.branch(), 1, Integer::sum);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          calls.merge(ref.branch(), 1, Integer::sum);
+          return Relay.ok();
+        });
     try (TransactionRuntime second = rig.open(succeeding)) {
       assertThat(get(start(second, "a", "3"))).isInstanceOf(Outcome.Done.class);
       assertThat(calls).as("completed steps are not repeated").containsOnlyKeys("leg-1", "leg-2");
@@ -127,18 +124,17 @@ class RecoveryLoopTest {
     CountDownLatch lastLegs = new CountDownLatch(open);
     CountDownLatch firstTwoCalls = new CountDownLatch(2);
     Relay counting =
-        Relay.of(
-            ref -> {
-              inFlightMax.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
-              firstTwoCalls.countDown();
-              await(firstTwoCalls);
-              LockSupport.parkNanos(1); // Yields, so that a violation of the limit would show.
-              inFlight.decrementAndGet();
-              if (ref.branch().equals("leg-1")) {
-                lastLegs.countDown();
-              }
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          inFlightMax.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
+          firstTwoCalls.countDown();
+          await(firstTwoCalls);
+          LockSupport.parkNanos(1); // Yields, so that a violation of the limit would show.
+          inFlight.decrementAndGet();
+          if (ref.branch().equals("leg-1")) {
+            lastLegs.countDown();
+          }
+          return Relay.ok();
+        });
     RuntimeConfig config = Rig.QUICK.withRecoveriesMax(recoveriesMax);
     try (TransactionRuntime runtime = rig.open(config, counting)) {
       await(lastLegs);
@@ -183,15 +179,14 @@ class RecoveryLoopTest {
     CountDownLatch first = new CountDownLatch(1);
     CountDownLatch second = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              if (ref.attempt() == 1) {
-                first.countDown();
-                return new Verdict.Unknown("busy");
-              }
-              second.countDown();
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          if (ref.attempt() == 1) {
+            first.countDown();
+            return new Verdict.Unknown("busy");
+          }
+          second.countDown();
+          return Relay.ok();
+        });
     try (TransactionRuntime runtime = rig.open(relay)) {
       var result = start(runtime, "a", "1");
       await(first);
@@ -208,11 +203,10 @@ class RecoveryLoopTest {
   void a_transaction_that_backs_off_in_memory_is_woken_by_its_timer() throws Exception {
     CountDownLatch first = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              first.countDown();
-              return ref.attempt() == 1 ? new Verdict.Unknown("busy") : Relay.ok();
-            });
+        Relay.of(ref -> {
+          first.countDown();
+          return ref.attempt() == 1 ? new Verdict.Unknown("busy") : Relay.ok();
+        });
     RuntimeConfig noEviction =
         Rig.QUICK.withEvictAfter(Duration.ofHours(1)).withPollInterval(Duration.ofMinutes(1));
     try (TransactionRuntime runtime = rig.open(noEviction, relay)) {
@@ -247,20 +241,19 @@ class RecoveryLoopTest {
     CountDownLatch found = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              if (ref.tx().equals(tx("joined"))) {
-                found.countDown();
-                return Relay.ok();
-              }
-              if (ref.attempt() == 1) {
-                firstAttempts.countDown();
-                return new Verdict.Unknown("busy");
-              }
-              retries.countDown();
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          if (ref.tx().equals(tx("joined"))) {
+            found.countDown();
+            return Relay.ok();
+          }
+          if (ref.attempt() == 1) {
+            firstAttempts.countDown();
+            return new Verdict.Unknown("busy");
+          }
+          retries.countDown();
+          await(go);
+          return Relay.ok();
+        });
     RuntimeConfig config = Rig.QUICK.withRecoveriesMax(1).withEvictAfter(Duration.ofHours(1));
     try (TransactionRuntime runtime = rig.open(config, relay)) {
       List<CompletableFuture<?>> results = new ArrayList<>();

@@ -30,12 +30,11 @@ class RuntimeBoundsTest {
   private final List<String> called = new CopyOnWriteArrayList<>();
   private final Semaphore answers = new Semaphore(0);
   private final Relay slow =
-      Relay.of(
-          ref -> {
-            called.add(ref.tx() + "/" + ref.branch());
-            answers.acquireUninterruptibly();
-            return Relay.ok();
-          });
+      Relay.of(ref -> {
+        called.add(ref.tx() + "/" + ref.branch());
+        answers.acquireUninterruptibly();
+        return Relay.ok();
+      });
 
   @Test
   void recovery_keeps_at_most_live_max_transactions_in_memory() throws Exception {

@@ -56,11 +56,10 @@ class TransactionRuntimeTest {
   }
 
   private Relay succeeding() {
-    return Relay.of(
-        ref -> {
-          called.add(ref.tx() + "/" + ref.branch());
-          return Relay.ok();
-        });
+    return Relay.of(ref -> {
+      called.add(ref.tx() + "/" + ref.branch());
+      return Relay.ok();
+    });
   }
 
   @Test
@@ -82,12 +81,11 @@ class TransactionRuntimeTest {
   void a_repeated_start_attaches_unless_its_definition_or_input_differs() throws Exception {
     CountDownLatch go = new CountDownLatch(1);
     Relay slow =
-        Relay.of(
-            ref -> {
-              called.add(ref.branch());
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          called.add(ref.branch());
+          await(go);
+          return Relay.ok();
+        });
     Relay other = new Relay("other", 5, Duration.ofHours(1), ref -> Relay.ok());
     try (TransactionRuntime runtime = rig.open(slow, other)) {
       CompletableFuture<Outcome<byte[]>> first = start(runtime, "a", "1");
@@ -128,15 +126,14 @@ class TransactionRuntimeTest {
           CompletableFuture<Outcome<byte[]>> result = new CompletableFuture<>();
           results.add(result);
           threads.add(
-              Thread.startVirtualThread(
-                  () -> {
-                    try {
-                      together.await();
-                      result.complete(get(start(runtime, id, "2")));
-                    } catch (Exception failed) {
-                      result.completeExceptionally(failed);
-                    }
-                  }));
+              Thread.startVirtualThread(() -> {
+                try {
+                  together.await();
+                  result.complete(get(start(runtime, id, "2")));
+                } catch (Exception failed) {
+                  result.completeExceptionally(failed);
+                }
+              }));
         }
         for (CompletableFuture<Outcome<byte[]>> result : results) {
           assertThat(get(result)).isInstanceOf(Outcome.Done.class);
@@ -180,11 +177,10 @@ class TransactionRuntimeTest {
   void a_start_above_live_max_is_rejected_and_writes_nothing() throws Exception {
     CountDownLatch go = new CountDownLatch(1);
     Relay slow =
-        Relay.of(
-            ref -> {
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          await(go);
+          return Relay.ok();
+        });
     try (TransactionRuntime runtime = rig.open(Rig.QUICK.withLiveMax(2), slow)) {
       var a = start(runtime, "a", "1");
       var b = start(runtime, "b", "1");
@@ -205,15 +201,14 @@ class TransactionRuntimeTest {
     CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              if (ref.tx().equals(tx("no"))) {
-                return new Verdict.No("sold out");
-              }
-              callStarted.countDown();
-              await(go);
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          if (ref.tx().equals(tx("no"))) {
+            return new Verdict.No("sold out");
+          }
+          callStarted.countDown();
+          await(go);
+          return Relay.ok();
+        });
     try (TransactionRuntime runtime = rig.open(relay)) {
       assertThat(get(start(runtime, "no", "2")))
           .isInstanceOfSatisfying(
@@ -267,10 +262,9 @@ class TransactionRuntimeTest {
     AtomicInteger reported = new AtomicInteger();
     RuntimeConfig observed =
         Rig.QUICK
-            .withObserver(
-                event -> {
-                  throw new AssertionError("observer");
-                })
+            .withObserver(event -> {
+              throw new AssertionError("observer");
+            })
             .withObserver(event -> reported.incrementAndGet());
     try (TransactionRuntime runtime = rig.open(observed, succeeding())) {
       assertThat(get(start(runtime, "a", "2"))).isInstanceOf(Outcome.Done.class);
@@ -314,11 +308,10 @@ class TransactionRuntimeTest {
   void a_cancellation_reaches_an_evicted_transaction() throws Exception {
     CountDownLatch called = new CountDownLatch(1);
     Relay relay =
-        Relay.of(
-            ref -> {
-              called.countDown();
-              return new Verdict.Unknown("timeout");
-            });
+        Relay.of(ref -> {
+          called.countDown();
+          return new Verdict.Unknown("timeout");
+        });
     try (TransactionRuntime runtime = rig.open(relay)) {
       var result = start(runtime, "a", "1");
       await(called);
@@ -347,13 +340,12 @@ class TransactionRuntimeTest {
       throws Exception {
     CountDownLatch go = new CountDownLatch(1);
     Relay slow =
-        Relay.of(
-            ref -> {
-              if (ref.tx().equals(tx("holder"))) {
-                await(go);
-              }
-              return Relay.ok();
-            });
+        Relay.of(ref -> {
+          if (ref.tx().equals(tx("holder"))) {
+            await(go);
+          }
+          return Relay.ok();
+        });
     try (TransactionRuntime runtime = rig.open(slow)) {
       var holder = start(runtime, "holder", "1 sku");
       await().until(() -> !rig.log.read(tx("holder")).isEmpty());

@@ -51,12 +51,11 @@ final class ClusterFrame {
 
   private static List<Json> entries(List<EntryBatch> log, long durable, long commit) {
     return log.stream()
-        .map(
-            entry -> {
-              long index = entry.firstIndex();
-              String state = index > durable ? "written" : index > commit ? "fsynced" : "committed";
-              return entry(entry).put("state", state);
-            })
+        .map(entry -> {
+          long index = entry.firstIndex();
+          String state = index > durable ? "written" : index > commit ? "fsynced" : "committed";
+          return entry(entry).put("state", state);
+        })
         .toList();
   }
 
@@ -105,12 +104,11 @@ final class ClusterFrame {
   private static List<Json> writes(Client client) {
     return client.writes().stream()
         .skip(Math.max(0, client.writes().size() - WRITES_SHOWN))
-        .map(
-            write ->
-                new Json()
-                    .put("value", write.value())
-                    .put("node", write.node())
-                    .put("fate", client.fate(write)))
+        .map(write ->
+            new Json()
+                .put("value", write.value())
+                .put("node", write.node())
+                .put("fate", client.fate(write)))
         .toList();
   }
 }

@@ -29,11 +29,10 @@ final class RaftStoriesTest {
 
   private static List<String> logs(Cluster cluster) {
     return cluster.nodes.stream()
-        .map(
-            node ->
-                node.disk.log().stream()
-                    .map(entry -> entry.term() + Client.value(entry.payload()))
-                    .collect(joining(" ")))
+        .map(node ->
+            node.disk.log().stream()
+                .map(entry -> entry.term() + Client.value(entry.payload()))
+                .collect(joining(" ")))
         .toList();
   }
 

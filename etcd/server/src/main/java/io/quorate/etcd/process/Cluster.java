@@ -47,12 +47,10 @@ record Cluster(long id, long self, List<Member> members) {
     }
     String token = flags.get(Flags.CLUSTER_TOKEN);
     Map<Long, Member> members = new LinkedHashMap<>();
-    urls.forEach(
-        (each, peerUrls) -> {
-          long id = MemberIds.member(peerUrls, token);
-          members.put(
-              id, Member.newBuilder().setID(id).setName(each).addAllPeerURLs(peerUrls).build());
-        });
+    urls.forEach((each, peerUrls) -> {
+      long id = MemberIds.member(peerUrls, token);
+      members.put(id, Member.newBuilder().setID(id).setName(each).addAllPeerURLs(peerUrls).build());
+    });
     if (members.size() < urls.size()) {
       throw flags.wrong(Flags.CLUSTER, "different URLs for each member");
     }

@@ -122,12 +122,11 @@ final class Members implements AutoCloseable {
     await()
         .pollInterval(Duration.ofMillis(10))
         .ignoreExceptionsMatching(e -> Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE)
-        .untilAsserted(
-            () -> {
-              try (Client client = client(node)) {
-                result.add(call.apply(client));
-              }
-            });
+        .untilAsserted(() -> {
+          try (Client client = client(node)) {
+            result.add(call.apply(client));
+          }
+        });
     return result.getFirst();
   }
 

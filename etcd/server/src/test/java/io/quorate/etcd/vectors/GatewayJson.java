@@ -20,9 +20,8 @@ final class GatewayJson {
     StringJoiner fields = new StringJoiner(", ", "{", "}");
     message
         .getAllFields()
-        .forEach(
-            (field, value) ->
-                fields.add("\"%s\": %s".formatted(field.getName(), json(field, value))));
+        .forEach((field, value) ->
+            fields.add("\"%s\": %s".formatted(field.getName(), json(field, value))));
     return fields.toString();
   }
 

@@ -17,21 +17,19 @@ final class WireJson {
   static <T extends Message> T read(JsonNode json, T kind) {
     Message.Builder into = kind.newBuilderForType();
     json.propertyStream()
-        .forEach(
-            property -> {
-              FieldDescriptor field =
-                  kind.getDescriptorForType().findFieldByName(property.getKey());
-              if (field == null) {
-                throw new IllegalArgumentException("field: " + property.getKey());
-              }
-              if (field.isRepeated()) {
-                property
-                    .getValue()
-                    .forEach(each -> into.addRepeatedField(field, value(each, field, into)));
-              } else {
-                into.setField(field, value(property.getValue(), field, into));
-              }
-            });
+        .forEach(property -> {
+          FieldDescriptor field = kind.getDescriptorForType().findFieldByName(property.getKey());
+          if (field == null) {
+            throw new IllegalArgumentException("field: " + property.getKey());
+          }
+          if (field.isRepeated()) {
+            property
+                .getValue()
+                .forEach(each -> into.addRepeatedField(field, value(each, field, into)));
+          } else {
+            into.setField(field, value(property.getValue(), field, into));
+          }
+        });
     return (T) into.build();
   }
 

@@ -65,9 +65,8 @@ record Client(int port) {
 
   private static String send(HttpRequest.Builder request, int expected) {
     return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-        .handle(
-            (response, failed) ->
-                failed == null && response.statusCode() == expected ? response.body() : null)
+        .handle((response, failed) ->
+            failed == null && response.statusCode() == expected ? response.body() : null)
         .join();
   }
 

@@ -16,13 +16,12 @@ import org.springframework.security.web.SecurityFilterChain;
 class Security {
   @Bean
   SecurityFilterChain access(HttpSecurity http) throws Exception {
-    return http.authorizeHttpRequests(
-            requests ->
-                requests
-                    .requestMatchers("/orders/**", "/actuator/health/**", "/error")
-                    .permitAll()
-                    .anyRequest()
-                    .hasRole("OPERATOR")) // A login is not enough once customers have one.
+    return http.authorizeHttpRequests(requests ->
+            requests
+                .requestMatchers("/orders/**", "/actuator/health/**", "/error")
+                .permitAll()
+                .anyRequest()
+                .hasRole("OPERATOR")) // A login is not enough once customers have one.
         .httpBasic(Customizer.withDefaults())
         .sessionManagement(
             sessions -> sessions.sessionCreationPolicy(SessionCreationPolicy.STATELESS))

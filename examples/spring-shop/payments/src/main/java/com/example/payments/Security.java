@@ -16,13 +16,12 @@ import org.springframework.security.web.SecurityFilterChain;
 class Security {
   @Bean
   SecurityFilterChain access(HttpSecurity http) throws Exception {
-    return http.authorizeHttpRequests(
-            requests ->
-                requests
-                    .requestMatchers("/accounts", "/actuator/health/**", "/error")
-                    .permitAll()
-                    .anyRequest()
-                    .authenticated())
+    return http.authorizeHttpRequests(requests ->
+            requests
+                .requestMatchers("/accounts", "/actuator/health/**", "/error")
+                .permitAll()
+                .anyRequest()
+                .authenticated())
         .httpBasic(Customizer.withDefaults())
         .sessionManagement(
             sessions -> sessions.sessionCreationPolicy(SessionCreationPolicy.STATELESS))

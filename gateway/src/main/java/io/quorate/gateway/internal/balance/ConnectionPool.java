@@ -58,24 +58,22 @@ final class ConnectionPool extends ForwardingSubchannel {
 
     List<EquivalentAddressGroup> ownAddresses() {
       return addresses.stream()
-          .map(
-              each ->
-                  new EquivalentAddressGroup(
-                      each.getAddresses(),
-                      each.getAttributes().toBuilder()
-                          .set(ServiceConnection.OWNER, this::connected)
-                          .build()))
+          .map(each ->
+              new EquivalentAddressGroup(
+                  each.getAddresses(),
+                  each.getAttributes().toBuilder()
+                      .set(ServiceConnection.OWNER, this::connected)
+                      .build()))
           .toList();
     }
 
     private void connected(ServiceConnection opened) {
       helper
           .getSynchronizationContext()
-          .execute(
-              () -> {
-                connection = isReady ? opened : null;
-                onChange.run();
-              });
+          .execute(() -> {
+            connection = isReady ? opened : null;
+            onChange.run();
+          });
     }
 
     void update(ConnectivityState state) {
@@ -158,15 +156,14 @@ final class ConnectionPool extends ForwardingSubchannel {
       return;
     }
     Link sibling = new Link(CreateSubchannelArgs.newBuilder());
-    sibling.subchannel.start(
-        info -> {
-          sibling.update(info.getState());
-          if (info.getState() == ConnectivityState.IDLE) {
-            close(sibling);
-          } else if (sibling.hasFailed) {
-            onChange.run();
-          }
-        });
+    sibling.subchannel.start(info -> {
+      sibling.update(info.getState());
+      if (info.getState() == ConnectivityState.IDLE) {
+        close(sibling);
+      } else if (sibling.hasFailed) {
+        onChange.run();
+      }
+    });
     sibling.subchannel.requestConnection();
     closeOnceUnused(sibling);
   }
@@ -202,12 +199,11 @@ final class ConnectionPool extends ForwardingSubchannel {
 
   @Override
   public void start(SubchannelStateListener listener) {
-    super.start(
-        info -> {
-          first.update(info.getState());
-          listener.onSubchannelState(info);
-          onChange.run();
-        });
+    super.start(info -> {
+      first.update(info.getState());
+      listener.onSubchannelState(info);
+      onChange.run();
+    });
   }
 
   @Override

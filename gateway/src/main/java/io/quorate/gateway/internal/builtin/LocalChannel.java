@@ -83,11 +83,10 @@ final class LocalChannel extends Channel {
 
     /** Runs a step on the call's event loop, and sends what it has queued. Thread-safe. */
     void later(Runnable step) {
-      loop.execute(
-          () -> {
-            step.run();
-            deliver();
-          });
+      loop.execute(() -> {
+        step.run();
+        deliver();
+      });
     }
 
     private void deliver() {
@@ -161,11 +160,10 @@ final class LocalChannel extends Channel {
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
-      later(
-          () -> {
-            responses.clear();
-            close(Status.CANCELLED);
-          });
+      later(() -> {
+        responses.clear();
+        close(Status.CANCELLED);
+      });
     }
   }
 }

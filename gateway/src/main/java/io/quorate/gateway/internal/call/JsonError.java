@@ -99,14 +99,13 @@ public final class JsonError {
     return error.getDetailsList().stream()
         .filter(detail -> detail.is(RetryInfo.class))
         .findFirst()
-        .map(
-            detail -> {
-              try {
-                Duration delay = detail.unpack(RetryInfo.class).getRetryDelay();
-                return delay.getSeconds() + (delay.getNanos() > 0 ? 1 : 0);
-              } catch (InvalidProtocolBufferException e) {
-                return null;
-              }
-            });
+        .map(detail -> {
+          try {
+            Duration delay = detail.unpack(RetryInfo.class).getRetryDelay();
+            return delay.getSeconds() + (delay.getNanos() > 0 ? 1 : 0);
+          } catch (InvalidProtocolBufferException e) {
+            return null;
+          }
+        });
   }
 }

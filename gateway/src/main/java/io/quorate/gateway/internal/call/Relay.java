@@ -196,13 +196,11 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   void onPartialMessage(long bytes) {
-    execute(
-        () ->
-            guarded(
-                () -> {
-                  progress();
-                  buffers.onPartialMessage(bytes);
-                }));
+    execute(() ->
+        guarded(() -> {
+          progress();
+          buffers.onPartialMessage(bytes);
+        }));
   }
 
   private Optional<Duration> timeout() {
@@ -293,13 +291,12 @@ final class Relay extends ClientCall.Listener<byte[]>
   public void onData(ByteBuf data) {
     int bytes = data.readableBytes();
     unconsumed += bytes;
-    guarded(
-        () -> {
-          progress();
-          reserve(bytes);
-          buffers.holdRequest(memory.uncounted());
-          client.read(data, this);
-        });
+    guarded(() -> {
+      progress();
+      reserve(bytes);
+      buffers.holdRequest(memory.uncounted());
+      client.read(data, this);
+    });
     // gRPC does not signal readiness for calls with a single request message, so their data is
     // consumed immediately. The maximum message size bounds it.
     if (isFinished || takesOneMessage() || call().isReady()) {
@@ -351,12 +348,11 @@ final class Relay extends ClientCall.Listener<byte[]>
    */
   @Override
   public void onStall() {
-    guarded(
-        () -> {
-          if (takesOneMessage() || (unconsumed == 0 && memory.isCounted())) {
-            throw slowBody();
-          }
-        });
+    guarded(() -> {
+      if (takesOneMessage() || (unconsumed == 0 && memory.isCounted())) {
+        throw slowBody();
+      }
+    });
   }
 
   /**
@@ -380,15 +376,14 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   @Override
   public void onEnd() {
-    guarded(
-        () -> {
-          client.readEnd(this);
-          if (!hasMessage && takesOneMessage()) {
-            throw wrongCount("no message");
-          }
-          isRequestComplete = true;
-          call().halfClose();
-        });
+    guarded(() -> {
+      client.readEnd(this);
+      if (!hasMessage && takesOneMessage()) {
+        throw wrongCount("no message");
+      }
+      isRequestComplete = true;
+      call().halfClose();
+    });
   }
 
   @Override
@@ -431,11 +426,10 @@ final class Relay extends ClientCall.Listener<byte[]>
   public void onMessage(byte[] message) {
     hasResponseMessage = true;
     progress();
-    guarded(
-        () -> {
-          buffers.onMessage(message.length);
-          client.message(message);
-        });
+    guarded(() -> {
+      buffers.onMessage(message.length);
+      client.message(message);
+    });
     if (exchange.isWritable()) {
       call().request(1);
     } else {

@@ -101,14 +101,13 @@ final class AddressList extends NameResolverProvider {
         Listener2 to = listener;
         if (to != null && !isResolving.getAndSet(true)) {
           requireNonNull(args.getOffloadExecutor())
-              .execute(
-                  () -> {
-                    try {
-                      resolve(to);
-                    } finally {
-                      isResolving.set(false);
-                    }
-                  });
+              .execute(() -> {
+                try {
+                  resolve(to);
+                } finally {
+                  isResolving.set(false);
+                }
+              });
         }
       }
 

@@ -36,16 +36,14 @@ final class RegistryViews {
   void follow(GatewayFile file, Supplier<Registry> registry) {
     Stream<String> grpc =
         file.services().stream()
-            .flatMap(
-                each ->
-                    Stream.concat(
-                        Stream.of(each.target()), each.next().map(Canary.Split::target).stream()));
+            .flatMap(each ->
+                Stream.concat(
+                    Stream.of(each.target()), each.next().map(Canary.Split::target).stream()));
     Stream<String> http =
         file.routes().stream()
-            .flatMap(
-                each ->
-                    Stream.concat(
-                        Stream.of(each.target()), each.split().map(Canary.Split::target).stream()))
+            .flatMap(each ->
+                Stream.concat(
+                    Stream.of(each.target()), each.split().map(Canary.Split::target).stream()))
             .map(HttpTarget::text);
     Stream<String> descriptors =
         file.services().stream().flatMap(each -> each.descriptors().stream());
@@ -76,13 +74,12 @@ final class RegistryViews {
             .map(each -> new Key(registry.get(), each.group(1)))
             .collect(Collectors.toSet());
     used.forEach(key -> views.computeIfAbsent(key, open));
-    views.forEach(
-        (key, view) -> {
-          if (!used.contains(key)) {
-            views.remove(key);
-            close.accept(view);
-          }
-        });
+    views.forEach((key, view) -> {
+      if (!used.contains(key)) {
+        views.remove(key);
+        close.accept(view);
+      }
+    });
   }
 
   /** Returns the last known entries of a configuration, which may come from the disk cache. */

@@ -56,11 +56,10 @@ final class RouteFields {
   static Duration duration(String text) {
     return DurationText.parse(text)
         .filter(each -> each.toMillis() > 0 && each.compareTo(DURATION_MAX) < 0)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "\"%s\" (expected: %s, from 1ms to 999999h)"
-                        .formatted(text, DurationText.EXPECTED)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "\"%s\" (expected: %s, from 1ms to 999999h)"
+                    .formatted(text, DurationText.EXPECTED)));
   }
 
   static Optional<PolicyConfig> policy(YamlFields fields) {

@@ -31,12 +31,11 @@ final class TargetMeters {
         active.collect(
             Collectors.groupingBy(
                 Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet())));
-    reported.forEach(
-        (target, policies) -> {
-          if (!policies.equals(previous.get(target))) {
-            PolicyMeters.reportAll(policies, registry);
-          }
-        });
+    reported.forEach((target, policies) -> {
+      if (!policies.equals(previous.get(target))) {
+        PolicyMeters.reportAll(policies, registry);
+      }
+    });
     // Even if nothing has changed: a call that outlives its target registers its meters again.
     for (Meter meter : registry.getMeters()) {
       String target = meter.getId().getTag("quorate.resilience.policy");

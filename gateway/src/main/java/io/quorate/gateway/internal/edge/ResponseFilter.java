@@ -16,15 +16,14 @@ abstract class ResponseFilter implements Response {
 
   /** Edits the headers of an exchange's response just before they are sent. */
   static void editHeaders(Exchange exchange, Consumer<Http2Headers> edit) {
-    exchange.filter(
-        response ->
-            new ResponseFilter(response) {
-              @Override
-              public void headers(Http2Headers headers, boolean isEnd) {
-                edit.accept(headers);
-                super.headers(headers, isEnd);
-              }
-            });
+    exchange.filter(response ->
+        new ResponseFilter(response) {
+          @Override
+          public void headers(Http2Headers headers, boolean isEnd) {
+            edit.accept(headers);
+            super.headers(headers, isEnd);
+          }
+        });
   }
 
   @Override

@@ -44,20 +44,19 @@ public record ClaimHeaders(Map<Metadata.Key<String>, String> claims) {
   }
 
   void add(Caller caller, Metadata headers) {
-    claims.forEach(
-        (header, name) -> {
-          Object claim = find(caller.claims(), name);
-          if (claim instanceof List<?> list) {
-            headers.put(
-                header,
-                list.stream()
-                    .filter(ClaimHeaders::isScalar)
-                    .map(each -> text(each).replace(",", "%2C"))
-                    .collect(Collectors.joining(",")));
-          } else if (claim != null && isScalar(claim)) {
-            headers.put(header, text(claim));
-          }
-        });
+    claims.forEach((header, name) -> {
+      Object claim = find(caller.claims(), name);
+      if (claim instanceof List<?> list) {
+        headers.put(
+            header,
+            list.stream()
+                .filter(ClaimHeaders::isScalar)
+                .map(each -> text(each).replace(",", "%2C"))
+                .collect(Collectors.joining(",")));
+      } else if (claim != null && isScalar(claim)) {
+        headers.put(header, text(claim));
+      }
+    });
   }
 
   /**

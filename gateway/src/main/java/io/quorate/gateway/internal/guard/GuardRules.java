@@ -75,10 +75,8 @@ public record GuardRules(
     if (admitsTransactions) {
       parts.add("transactions");
     }
-    limit.ifPresent(
-        each ->
-            parts.add(
-                "limit " + each.rate.calls() + " in " + each.rate.period().toSeconds() + " s"));
+    limit.ifPresent(each ->
+        parts.add("limit " + each.rate.calls() + " in " + each.rate.period().toSeconds() + " s"));
     importance.ifPresent(each -> parts.add(each.name().toLowerCase(Locale.ROOT)));
     timeout.ifPresent(each -> parts.add("timeout " + each.toMillis() + " ms"));
     if (hasPolicy) {

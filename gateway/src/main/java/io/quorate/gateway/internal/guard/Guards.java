@@ -57,10 +57,9 @@ public final class Guards {
         rules.limit().map(this::limiter).orElse(null),
         rules
             .limit()
-            .flatMap(
-                limit ->
-                    redis.map(
-                        each -> shared.computeIfAbsent(new SharedLimit(limit, each), this::share)))
+            .flatMap(limit ->
+                redis.map(
+                    each -> shared.computeIfAbsent(new SharedLimit(limit, each), this::share)))
             .orElse(null));
   }
 

@@ -191,16 +191,15 @@ final class Http1Exchange extends Exchange {
     int bytes = data.readableBytes();
     unsent.add(bytes);
     Http1Writer.writeBody(context, data, isChunked, isEnd)
-        .addListener(
-            written -> {
-              unsent.remove(bytes);
-              unread.progress();
-              if (isEnd && written.isSuccess()) {
-                responseSent();
-              } else if (isWritable()) {
-                listener.onWritable();
-              }
-            });
+        .addListener(written -> {
+          unsent.remove(bytes);
+          unread.progress();
+          if (isEnd && written.isSuccess()) {
+            responseSent();
+          } else if (isWritable()) {
+            listener.onWritable();
+          }
+        });
   }
 
   private void end(ByteBuf data) {

@@ -163,13 +163,12 @@ final class Http2Exchange extends Exchange {
     ChannelFuture write =
         owner.encoder().writeData(context, stream.id(), data, 0, isEnd, context.newPromise());
     written(write, isEnd);
-    write.addListener(
-        sent -> {
-          unsent.remove(bytes);
-          if (sent.isSuccess() && isWritable()) {
-            listener.onWritable();
-          }
-        });
+    write.addListener(sent -> {
+      unsent.remove(bytes);
+      if (sent.isSuccess() && isWritable()) {
+        listener.onWritable();
+      }
+    });
   }
 
   private void writeSmall(Http2Headers head, ByteBuf data, Http2Headers trailers) {
@@ -180,11 +179,10 @@ final class Http2Exchange extends Exchange {
     ChannelPromise write =
         context
             .newPromise()
-            .addListener(
-                sent -> {
-                  unsent.remove(bytes);
-                  data.release();
-                });
+            .addListener(sent -> {
+              unsent.remove(bytes);
+              data.release();
+            });
     owner
         .encoder()
         .flowController()

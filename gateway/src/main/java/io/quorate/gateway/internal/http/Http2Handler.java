@@ -175,14 +175,13 @@ final class Http2Handler extends Http2ConnectionHandler {
   private void forEachExchange(Consumer<Http2Exchange> action) {
     try {
       connection()
-          .forEachActiveStream(
-              stream -> {
-                Http2Exchange exchange = stream.getProperty(key);
-                if (exchange != null) {
-                  action.accept(exchange);
-                }
-                return true;
-              });
+          .forEachActiveStream(stream -> {
+            Http2Exchange exchange = stream.getProperty(key);
+            if (exchange != null) {
+              action.accept(exchange);
+            }
+            return true;
+          });
     } catch (Http2Exception e) {
       onError(context(), false, e);
     }

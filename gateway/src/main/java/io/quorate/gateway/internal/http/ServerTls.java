@@ -89,11 +89,10 @@ final class ServerTls {
                       ApplicationProtocolNames.HTTP_1_1));
       files
           .clients()
-          .ifPresent(
-              issuers ->
-                  builder
-                      .trustManager(TlsIdentity.certificates(issuers))
-                      .clientAuth(ClientAuth.REQUIRE));
+          .ifPresent(issuers ->
+              builder
+                  .trustManager(TlsIdentity.certificates(issuers))
+                  .clientAuth(ClientAuth.REQUIRE));
       return builder.build();
     } catch (IllegalArgumentException | SSLException e) {
       throw new IOException("tls: " + e.getMessage(), e);

@@ -64,8 +64,7 @@ public record JsonSettings(
 
   boolean hasIgnoredPrefix(String parameter) {
     return ignoredParameters.stream()
-        .anyMatch(
-            entry ->
-                entry.endsWith("*") && parameter.regionMatches(0, entry, 0, entry.length() - 1));
+        .anyMatch(entry ->
+            entry.endsWith("*") && parameter.regionMatches(0, entry, 0, entry.length() - 1));
   }
 }

@@ -98,11 +98,10 @@ public final class RequestReader {
   private static FieldPath variable(Descriptor request, String names) {
     return FieldPath.find(request, names)
         .filter(path -> path.isValue() && !path.last().isRepeated())
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "path: \"{%s}\" (expected: a non-repeated field of %s with a scalar value, such as a string or a number)"
-                        .formatted(names, request.getFullName())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "path: \"{%s}\" (expected: a non-repeated field of %s with a scalar value, such as a string or a number)"
+                    .formatted(names, request.getFullName())));
   }
 
   private static @Nullable FieldPath maskPaths(Descriptor request, @Nullable Field body) {

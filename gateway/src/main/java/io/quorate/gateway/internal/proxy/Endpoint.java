@@ -123,13 +123,12 @@ final class Endpoint {
   /** Closes idle connections now, and the others after their requests. */
   void close() {
     isClosed = true;
-    pools.forEach(
-        (loop, pool) -> {
-          try {
-            loop.execute(() -> List.copyOf(pool).reversed().forEach(UpstreamConnection::close));
-          } catch (RejectedExecutionException stopped) {
-            // A stopped event loop has closed its connections.
-          }
-        });
+    pools.forEach((loop, pool) -> {
+      try {
+        loop.execute(() -> List.copyOf(pool).reversed().forEach(UpstreamConnection::close));
+      } catch (RejectedExecutionException stopped) {
+        // A stopped event loop has closed its connections.
+      }
+    });
   }
 }

@@ -98,10 +98,9 @@ public record HttpRoute(
     String canary = split.map(each -> ", canary " + each.target().text()).orElse("");
     Stream<String> own =
         hosts.stream()
-            .map(
-                host ->
-                    "HTTP   %s%s/** → %s (%s%s)"
-                        .formatted(host, path.literal(), name, target.text(), canary));
+            .map(host ->
+                "HTTP   %s%s/** → %s (%s%s)"
+                    .formatted(host, path.literal(), name, target.text(), canary));
     return Stream.concat(own, rules.reversed().stream().skip(1).map(Rule::line)).toList();
   }
 }

@@ -72,11 +72,9 @@ public final class HttpUpstreams implements AutoCloseable {
     return new HttpRoutes.Backend(
         upstream,
         rule.policy()
-            .map(
-                config ->
-                    policies.computeIfAbsent(
-                        new PolicyKey(target, config),
-                        key -> Policy.of(key.target.text(), key.config)))
+            .map(config ->
+                policies.computeIfAbsent(
+                    new PolicyKey(target, config), key -> Policy.of(key.target.text(), key.config)))
             .orElse(null));
   }
 

@@ -79,16 +79,15 @@ final class Upstream {
     boolean hasWeights = weights.values().stream().anyMatch(weight -> weight > 0);
     Map<Endpoint, Integer> primary = new LinkedHashMap<>();
     Map<Endpoint, Integer> near = new LinkedHashMap<>();
-    weights.forEach(
-        (server, weight) -> {
-          Endpoint endpoint = requireNonNull(all.get(server));
-          if (weight > 0 || !hasWeights) {
-            primary.put(endpoint, weight);
-            if (server.isNear()) {
-              near.put(endpoint, weight);
-            }
-          }
-        });
+    weights.forEach((server, weight) -> {
+      Endpoint endpoint = requireNonNull(all.get(server));
+      if (weight > 0 || !hasWeights) {
+        primary.put(endpoint, weight);
+        if (server.isNear()) {
+          near.put(endpoint, weight);
+        }
+      }
+    });
     members =
         new Members(
             all,

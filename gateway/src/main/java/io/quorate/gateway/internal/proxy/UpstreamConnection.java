@@ -126,12 +126,11 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     channel.pipeline().addLast(new Decoder(), this);
     channel
         .connect(endpoint.address())
-        .addListener(
-            connected -> {
-              if (tls == null || !connected.isSuccess()) {
-                established(connected);
-              }
-            });
+        .addListener(connected -> {
+          if (tls == null || !connected.isSuccess()) {
+            established(connected);
+          }
+        });
   }
 
   private void established(Future<?> result) {
@@ -171,14 +170,13 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     int bytes = data.readableBytes();
     unsent.add(bytes);
     Http1Writer.writeBody(channel, data, isChunked, isEnd)
-        .addListener(
-            written -> {
-              unsent.remove(bytes);
-              if (written.isSuccess() && attempt != null) {
-                attempt.onWritten();
-                notifyIfWritable();
-              }
-            });
+        .addListener(written -> {
+          unsent.remove(bytes);
+          if (written.isSuccess() && attempt != null) {
+            attempt.onWritten();
+            notifyIfWritable();
+          }
+        });
     flush.due();
   }
 

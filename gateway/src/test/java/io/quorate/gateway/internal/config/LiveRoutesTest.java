@@ -79,17 +79,13 @@ class LiveRoutesTest {
 
       put(registry, "/first");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(routes.get().lines())
-                      .containsExactly("GET    /first → shop.Late.Get"));
+          .untilAsserted(() ->
+              assertThat(routes.get().lines()).containsExactly("GET    /first → shop.Late.Get"));
       put(registry, "/{wrong");
       put(registry, "/second");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(routes.get().lines())
-                      .containsExactly("GET    /second → shop.Late.Get"));
+          .untilAsserted(() ->
+              assertThat(routes.get().lines()).containsExactly("GET    /second → shop.Late.Get"));
       put(registry, "/{wrong");
       for (int reload = 0; reload < 100; reload++) {
         routes.change(GatewayFile.read(file));
@@ -244,16 +240,12 @@ class LiveRoutesTest {
         new LiveRoutes(new CompositeMeterRegistry(), List.of(), Duration.ofMillis(10))) {
       routes.change(GatewayFile.read(file));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(routes.get().lines())
-                      .containsExactly("GET    /first → shop.Late.Get"));
+          .untilAsserted(() ->
+              assertThat(routes.get().lines()).containsExactly("GET    /first → shop.Late.Get"));
       Files.write(set, descriptors("/second"));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(routes.get().lines())
-                      .containsExactly("GET    /second → shop.Late.Get"));
+          .untilAsserted(() ->
+              assertThat(routes.get().lines()).containsExactly("GET    /second → shop.Late.Get"));
     }
   }
 }

@@ -43,9 +43,8 @@ class CorsPolicyTest {
             CorsPolicyTest::upstream,
             exchange -> null);
     server =
-        new HandlerServer(
-            exchange ->
-                ("/".contentEquals(exchange.request().path()) ? with : without).handle(exchange));
+        new HandlerServer(exchange ->
+            ("/".contentEquals(exchange.request().path()) ? with : without).handle(exchange));
   }
 
   @AfterAll

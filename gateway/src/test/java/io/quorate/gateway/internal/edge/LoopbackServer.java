@@ -29,11 +29,10 @@ final class LoopbackServer implements AutoCloseable {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             Optional.empty(),
             HttpLimits.defaults(),
-            handlers.apply(
-                exchange -> {
-                  script.accept(exchange);
-                  return Exchange.Listener.ANSWERED;
-                }));
+            handlers.apply(exchange -> {
+              script.accept(exchange);
+              return Exchange.Listener.ANSWERED;
+            }));
   }
 
   int port() {

@@ -207,9 +207,8 @@ class ObservationTest {
     assertThat(metrics.collectAllMetrics())
         .filteredOn(metric -> metric.getName().equals("quorate.gateway.request.duration"))
         .flatMap(metric -> metric.getHistogramData().getPoints())
-        .filteredOn(
-            point ->
-                "canary".equals(point.getAttributes().get(stringKey("quorate.gateway.version"))))
+        .filteredOn(point ->
+            "canary".equals(point.getAttributes().get(stringKey("quorate.gateway.version"))))
         .map(HistogramPointData::getCount)
         .containsExactly(1L);
   }

@@ -76,11 +76,10 @@ class TokenVerifierTest {
   private String remembered(Duration lifetime) throws JOSEException {
     String token = token(first, lifetime);
     await()
-        .until(
-            () -> {
-              var _ = catchThrowable(() -> verifier.verify(token).join());
-              return isRemembered(token);
-            });
+        .until(() -> {
+          var _ = catchThrowable(() -> verifier.verify(token).join());
+          return isRemembered(token);
+        });
     return token;
   }
 

@@ -44,11 +44,10 @@ class ConnectionTest {
               new ServerContext(
                   HttpLimits.defaults(),
                   new HttpDate(InstantSource.fixed(Instant.parse("2031-03-02T04:05:06.900Z"))),
-                  Violation.rejectBefore(
-                      exchange -> {
-                        requests.add(exchange);
-                        return new Cancellable();
-                      }))));
+                  Violation.rejectBefore(exchange -> {
+                    requests.add(exchange);
+                    return new Cancellable();
+                  }))));
 
   private final class Cancellable implements Exchange.Listener {
     @Override
@@ -94,11 +93,10 @@ class ConnectionTest {
   private void sendResponse(Exchange exchange) {
     connection
         .eventLoop()
-        .execute(
-            () -> {
-              exchange.headers(Head.empty().status(Head.OK), false);
-              exchange.data(Unpooled.copiedBuffer("tea", US_ASCII), true);
-            });
+        .execute(() -> {
+          exchange.headers(Head.empty().status(Head.OK), false);
+          exchange.data(Unpooled.copiedBuffer("tea", US_ASCII), true);
+        });
   }
 
   @Test

@@ -182,18 +182,17 @@ class RequestReaderTest {
     ByteString body = json("{'a':[" + "0,".repeat(100_000) + "0]}");
     IllegalStateException full = new IllegalStateException("full");
     AtomicLong charged = new AtomicLong();
-    assertThatThrownBy(
-            () ->
-                reader.read(
-                    Map.of(),
-                    "",
-                    "",
-                    body,
-                    bytes -> {
-                      if (charged.addAndGet(bytes) > 1 << 20) {
-                        throw full;
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            reader.read(
+                Map.of(),
+                "",
+                "",
+                body,
+                bytes -> {
+                  if (charged.addAndGet(bytes) > 1 << 20) {
+                    throw full;
+                  }
+                }))
         .isSameAs(full);
   }
 

@@ -33,10 +33,8 @@ class RequestVectorsTest {
       Descriptor type = requireNonNull(messages.get(each.get("message").asString()));
       Map<String, FieldPath> bound = new LinkedHashMap<>();
       each.path("bound")
-          .forEach(
-              field ->
-                  bound.put(
-                      field.asString(), FieldPath.find(type, field.asString()).orElseThrow()));
+          .forEach(field ->
+              bound.put(field.asString(), FieldPath.find(type, field.asString()).orElseThrow()));
       check(
           each,
           mismatches,

@@ -49,14 +49,12 @@ class PathVectorsTest {
     List<Variable> variables =
         each.path("variables")
             .valueStream()
-            .map(
-                variable ->
-                    new Variable(
-                        String.join(
-                            ".",
-                            variable.get("field").valueStream().map(JsonNode::asString).toList()),
-                        variable.get("start").asInt(),
-                        variable.get("end").asInt()))
+            .map(variable ->
+                new Variable(
+                    String.join(
+                        ".", variable.get("field").valueStream().map(JsonNode::asString).toList()),
+                    variable.get("start").asInt(),
+                    variable.get("end").asInt()))
             .toList();
     String verb = each.path("verb").isString() ? each.get("verb").asString() : found.verb();
     return new PathTemplate(segments, verb, each.has("variables") ? variables : found.variables());
@@ -71,9 +69,8 @@ class PathVectorsTest {
       if (!each.path("matches").isNull()) {
         expected.put("rule", each.get("matches").asString());
         each.path("bindings")
-            .forEach(
-                binding ->
-                    expected.put(binding.get("field").asString(), binding.get("value").asString()));
+            .forEach(binding ->
+                expected.put(binding.get("field").asString(), binding.get("value").asString()));
       }
       Map<String, String> found = found(each);
       if (!each.has("bindings")) {

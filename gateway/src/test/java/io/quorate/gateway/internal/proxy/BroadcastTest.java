@@ -96,10 +96,9 @@ class BroadcastTest {
         Subscriptions service = new Subscriptions(SUBSCRIBERS);
         ChildProcess gateway = startGateway(port, hasTls, service)) {
       SocketFactory factory = sockets;
-      gateway.awaitReady(
-          () ->
-              connect(factory, port, false).send(Site.head("GET /v1/items/tea")).read().status()
-                  == 200);
+      gateway.awaitReady(() ->
+          connect(factory, port, false).send(Site.head("GET /v1/items/tea")).read().status()
+              == 200);
       List<Wire> subscribers = new ArrayList<>();
       for (int i = 0; i < SUBSCRIBERS; i++) {
         subscribers.add(connect(sockets, port, i < stalled).send(Subscriptions.WATCH));

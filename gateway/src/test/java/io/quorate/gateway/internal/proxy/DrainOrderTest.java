@@ -142,21 +142,19 @@ class DrainOrderTest {
       for (Response each : open) {
         each.exchange
             .eventLoop()
-            .execute(
-                () -> {
-                  busy.countDown();
-                  resume.join();
-                  runSlowTasks(each.exchange.eventLoop(), 30);
-                });
+            .execute(() -> {
+              busy.countDown();
+              resume.join();
+              runSlowTasks(each.exchange.eventLoop(), 30);
+            });
       }
       busy.await();
       send(100);
       draining.start();
       await()
-          .until(
-              () ->
-                  Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING)
-                      .contains(draining.getState()));
+          .until(() ->
+              Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING)
+                  .contains(draining.getState()));
     } finally {
       resume.complete(null);
     }

@@ -212,10 +212,8 @@ final class MixedTraffic implements AutoCloseable {
   /** Waits until every kind of request has succeeded, and this many subscriptions are open. */
   void awaitSteadyState(int subscribers) {
     await()
-        .until(
-            () ->
-                !failures.isEmpty()
-                    || (listening.get() == subscribers && !completed.containsValue(0)));
+        .until(() ->
+            !failures.isEmpty() || (listening.get() == subscribers && !completed.containsValue(0)));
     assertThat(failures).isEmpty();
   }
 

@@ -95,11 +95,10 @@ class ProxyFailureTest {
 
     try (RawUpstream back = new RawUpstream("back", port)) {
       await()
-          .until(
-              () -> {
-                assertThat(client.send(Site.head("GET /")).read().status()).isEqualTo(200);
-                return !back.requests.isEmpty();
-              });
+          .until(() -> {
+            assertThat(client.send(Site.head("GET /")).read().status()).isEqualTo(200);
+            return !back.requests.isEmpty();
+          });
     }
   }
 

@@ -117,12 +117,9 @@ class ReplicaSettingsTest {
       }
       site.b.close();
       await()
-          .until(
-              () ->
-                  site.call("GET /").body().equals("a")
-                      && ReplicasTest.get(status, "/metrics")
-                          .body()
-                          .contains("endpoints_ejected 1.0"));
+          .until(() ->
+              site.call("GET /").body().equals("a")
+                  && ReplicasTest.get(status, "/metrics").body().contains("endpoints_ejected 1.0"));
     }
   }
 }

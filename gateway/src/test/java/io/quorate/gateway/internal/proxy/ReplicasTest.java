@@ -201,10 +201,9 @@ class ReplicasTest {
         Gateway b = Gateway.start(file(1));
         Gateway c = Gateway.start(file(2))) {
       await()
-          .until(
-              () ->
-                  Stream.of(a, b, c)
-                      .noneMatch(each -> each.routes().toString().contains("not known yet")));
+          .until(() ->
+              Stream.of(a, b, c)
+                  .noneMatch(each -> each.routes().toString().contains("not known yet")));
       long begunNanos = System.nanoTime();
       int admitted = 0;
       for (int i = 0; i < 900; i++) {
@@ -242,10 +241,9 @@ class ReplicasTest {
 
       service.close();
       await()
-          .until(
-              () ->
-                  get(ports.getFirst(), "/v1/items/tea").status() != 200
-                      && metrics(0).contains("endpoints_ejected 1.0"));
+          .until(() ->
+              get(ports.getFirst(), "/v1/items/tea").status() != 200
+                  && metrics(0).contains("endpoints_ejected 1.0"));
       assertThatThrownBy(() -> cached.reload(files.resolve("missing")))
           .isInstanceOf(GatewayConfigException.class);
       assertFourAlertsFire();

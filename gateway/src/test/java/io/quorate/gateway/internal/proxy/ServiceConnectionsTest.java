@@ -45,16 +45,14 @@ class ServiceConnectionsTest {
       site.shop("", "timeout: 1s", first.port(), network.port());
       Wire client = site.connect();
       await()
-          .until(
-              () ->
-                  client.send(Subscriptions.post("before", 0)).read().status() == 200
-                      && second.created.containsKey("before"));
+          .until(() ->
+              client.send(Subscriptions.post("before", 0)).read().status() == 200
+                  && second.created.containsKey("before"));
       network.silence();
       await()
-          .until(
-              () ->
-                  client.send(Subscriptions.post("after", 0)).read().status() == 200
-                      && second.created.containsKey("after"));
+          .until(() ->
+              client.send(Subscriptions.post("after", 0)).read().status() == 200
+                  && second.created.containsKey("after"));
     }
   }
 

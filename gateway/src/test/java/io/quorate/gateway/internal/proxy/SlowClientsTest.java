@@ -74,15 +74,14 @@ class SlowClientsTest {
       var stream = (ServerCallStreamObserver<Item>) response;
       AtomicInteger left = new AtomicInteger(PARTS);
       stream.setOnCancelHandler(() -> left.set(0));
-      stream.setOnReadyHandler(
-          () -> {
-            while (stream.isReady() && left.get() > 0) {
-              stream.onNext(Item.newBuilder().setNote(PART).build());
-              if (left.decrementAndGet() == 0) {
-                stream.onCompleted();
-              }
-            }
-          });
+      stream.setOnReadyHandler(() -> {
+        while (stream.isReady() && left.get() > 0) {
+          stream.onNext(Item.newBuilder().setNote(PART).build());
+          if (left.decrementAndGet() == 0) {
+            stream.onCompleted();
+          }
+        }
+      });
     }
 
     @Override

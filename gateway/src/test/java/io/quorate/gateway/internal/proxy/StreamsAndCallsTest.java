@@ -77,11 +77,10 @@ class StreamsAndCallsTest {
 
   private void awaitInFlight(int count) {
     await()
-        .until(
-            () ->
-                ReplicasTest.get(status, "/metrics")
-                    .body()
-                    .contains("requests_in_flight " + count + ".0"));
+        .until(() ->
+            ReplicasTest.get(status, "/metrics")
+                .body()
+                .contains("requests_in_flight " + count + ".0"));
   }
 
   private List<Wire> waitingStreams() throws IOException {

@@ -84,13 +84,12 @@ class SubscriberOutageTest {
   private void reconnectUntil(ManagedChannel channel, BooleanSupplier condition) {
     WatchItemsRequest quiet = WatchItemsRequest.newBuilder().setCount(-1).build();
     await()
-        .until(
-            () -> {
-              for (int i = disconnected.getAndSet(0); i > 0; i--) {
-                ShopGrpc.newStub(channel).watchItems(quiet, new Subscriber());
-              }
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          for (int i = disconnected.getAndSet(0); i > 0; i--) {
+            ShopGrpc.newStub(channel).watchItems(quiet, new Subscriber());
+          }
+          return condition.getAsBoolean();
+        });
   }
 
   private final class Subscriber implements StreamObserver<Item> {

@@ -79,12 +79,11 @@ final class Subscriptions extends ShopGrpc.ShopImplBase implements AutoCloseable
   public void createItem(CreateItemRequest request, StreamObserver<Item> response) {
     created.merge(request.getRequestId(), 1, Integer::sum);
     var unused =
-        gate.thenRun(
-            () -> {
-              response.onNext(
-                  Item.newBuilder().setNote("x".repeat(request.getItem().getLeft())).build());
-              response.onCompleted();
-            });
+        gate.thenRun(() -> {
+          response.onNext(
+              Item.newBuilder().setNote("x".repeat(request.getItem().getLeft())).build());
+          response.onCompleted();
+        });
   }
 
   @Override
@@ -133,11 +132,10 @@ final class Subscriptions extends ShopGrpc.ShopImplBase implements AutoCloseable
       public void onCompleted() {
         var unused =
             endOfStream()
-                .thenRun(
-                    () -> {
-                      response.onNext(Item.newBuilder().setName("last").build());
-                      response.onCompleted();
-                    });
+                .thenRun(() -> {
+                  response.onNext(Item.newBuilder().setName("last").build());
+                  response.onCompleted();
+                });
       }
     };
   }

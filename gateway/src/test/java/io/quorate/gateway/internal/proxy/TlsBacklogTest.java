@@ -79,11 +79,10 @@ class TlsBacklogTest {
   private void blockLoops() throws InterruptedException {
     CountDownLatch blocked = new CountDownLatch(loops.size());
     for (EventLoop loop : loops) {
-      loop.execute(
-          () -> {
-            blocked.countDown();
-            loopsResume.join();
-          });
+      loop.execute(() -> {
+        blocked.countDown();
+        loopsResume.join();
+      });
     }
     blocked.await();
   }

@@ -56,11 +56,10 @@ public final class OperatorCalls {
         NodeTrust.names(contexts.certificate()).stream()
             .filter(each -> each.matches("quorate://[^/]+/[^/]+"))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "tls: %s (expected: a certificate with a name such as URI:quorate://CLUSTER/operator)"
-                            .formatted(tls.certificateChain())));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "tls: %s (expected: a certificate with a name such as URI:quorate://CLUSTER/operator)"
+                        .formatted(tls.certificateChain())));
     try {
       return contexts.client(name.substring(0, name.lastIndexOf('/') + 1));
     } catch (IOException e) {

@@ -372,15 +372,14 @@ final class PeerStream {
 
   /** Closes the stream and drops the queued messages. */
   void close() {
-    onLoop(
-        () -> {
-          closed = true;
-          ClientCall<?, ?> current = stream;
-          if (current != null) {
-            current.cancel("closed", null);
-          }
-          dropQueued();
-        });
+    onLoop(() -> {
+      closed = true;
+      ClientCall<?, ?> current = stream;
+      if (current != null) {
+        current.cancel("closed", null);
+      }
+      dropQueued();
+    });
   }
 
   private final class Listener extends ClientCall.Listener<ByteBuffer> {
@@ -391,12 +390,11 @@ final class PeerStream {
     }
 
     private void ifCurrent(Runnable task) {
-      onLoop(
-          () -> {
-            if (stream != null && streamId == streams) {
-              task.run();
-            }
-          });
+      onLoop(() -> {
+        if (stream != null && streamId == streams) {
+          task.run();
+        }
+      });
     }
 
     @Override

@@ -181,25 +181,24 @@ final class Applier {
     outstandingBytes.addAndGet(bytes);
     lanes
         .apply()
-        .execute(
-            () -> {
-              if (!skipping) {
-                guarded(() -> applyAll(works));
-              }
-              if (failed || skipping) {
-                String what =
-                    failed
-                        ? "the state machine failed while the command was applied"
-                        : "this node restored a snapshot that covers the command";
-                works.forEach(work -> failAsUnknown(work, what));
-              } else {
-                appliedIndex = works.getLast().batch.lastIndex();
-              }
-              outstandingBytes.addAndGet(-bytes);
-              if (isPumpRequested.get() && isPumpRequested.compareAndSet(true, false)) {
-                lanes.loop().execute(pump);
-              }
-            });
+        .execute(() -> {
+          if (!skipping) {
+            guarded(() -> applyAll(works));
+          }
+          if (failed || skipping) {
+            String what =
+                failed
+                    ? "the state machine failed while the command was applied"
+                    : "this node restored a snapshot that covers the command";
+            works.forEach(work -> failAsUnknown(work, what));
+          } else {
+            appliedIndex = works.getLast().batch.lastIndex();
+          }
+          outstandingBytes.addAndGet(-bytes);
+          if (isPumpRequested.get() && isPumpRequested.compareAndSet(true, false)) {
+            lanes.loop().execute(pump);
+          }
+        });
   }
 
   private void applyAll(List<Work> works) throws IOException {
@@ -248,16 +247,15 @@ final class Applier {
     queuedReads.addAndGet(tasks.size());
     lanes
         .apply()
-        .execute(
-            () -> {
-              if (failed) {
-                refuse(tasks);
-              } else if (skipping) {
-                held.addAll(tasks);
-              } else {
-                tasks.forEach(this::run);
-              }
-            });
+        .execute(() -> {
+          if (failed) {
+            refuse(tasks);
+          } else if (skipping) {
+            held.addAll(tasks);
+          } else {
+            tasks.forEach(this::run);
+          }
+        });
   }
 
   private void run(ReadTask<?> task) {

@@ -86,11 +86,10 @@ final class MachineWatch {
     probedAt = clock;
     awaitedIndex = wantedIndex;
     isProbing = true;
-    machine.execute(
-        () -> {
-          thread = Thread.currentThread();
-          isProbing = false;
-        });
+    machine.execute(() -> {
+      thread = Thread.currentThread();
+      isProbing = false;
+    });
   }
 
   void tick(long now, long wantedIndex, boolean hasBacklog) {

@@ -169,11 +169,10 @@ public final class Replica {
       stop(e);
     }
     messages.retry();
-    guarded(
-        () -> {
-          applyTo(core.status().applyIndex());
-          runReads();
-        });
+    guarded(() -> {
+      applyTo(core.status().applyIndex());
+      runReads();
+    });
     requests.resume();
   }
 

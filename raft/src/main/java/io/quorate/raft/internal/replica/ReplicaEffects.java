@@ -135,15 +135,14 @@ final class ReplicaEffects implements Effects {
     }
     lanes
         .slow()
-        .execute(
-            () -> {
-              try {
-                List<EntryBatch> batches = entries.read();
-                lanes.loop().execute(() -> loaded.accept(batches));
-              } catch (IOException e) {
-                lanes.loop().execute(() -> failed.accept(e));
-              }
-            });
+        .execute(() -> {
+          try {
+            List<EntryBatch> batches = entries.read();
+            lanes.loop().execute(() -> loaded.accept(batches));
+          } catch (IOException e) {
+            lanes.loop().execute(() -> failed.accept(e));
+          }
+        });
   }
 
   @Override

@@ -155,12 +155,11 @@ public final class RaftStore implements AutoCloseable {
       Set<Integer> numbers = new TreeSet<>(open.keySet());
       replayed
           .groups()
-          .forEach(
-              (number, events) -> {
-                if (events.isKnown()) {
-                  numbers.add(number);
-                }
-              });
+          .forEach((number, events) -> {
+            if (events.isKnown()) {
+              numbers.add(number);
+            }
+          });
       return numbers;
     }
   }
@@ -386,15 +385,14 @@ public final class RaftStore implements AutoCloseable {
   /** Reclaims space in the background; requests are merged while one is waiting. */
   void reclaimSoon() {
     if (reclaiming.compareAndSet(false, true)) {
-      background.execute(
-          () -> {
-            reclaiming.set(false);
-            try {
-              reclaim();
-            } catch (StorageException e) {
-              LOG.warn("raft.reclaim.failed disk={} cause={}", disk.describe(), e.toString());
-            }
-          });
+      background.execute(() -> {
+        reclaiming.set(false);
+        try {
+          reclaim();
+        } catch (StorageException e) {
+          LOG.warn("raft.reclaim.failed disk={} cause={}", disk.describe(), e.toString());
+        }
+      });
     }
   }
 

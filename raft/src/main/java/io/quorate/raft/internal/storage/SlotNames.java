@@ -25,14 +25,13 @@ final class SlotNames {
   static List<String> present(Disk disk, List<String> names) throws IOException {
     List<String> all = disk.list();
     return names.stream()
-        .map(
-            name ->
-                all.contains(name)
-                    ? name
-                    : all.stream()
-                        .filter(each -> inAsciiDigits(each).equals(name))
-                        .findFirst()
-                        .orElse(name))
+        .map(name ->
+            all.contains(name)
+                ? name
+                : all.stream()
+                    .filter(each -> inAsciiDigits(each).equals(name))
+                    .findFirst()
+                    .orElse(name))
         .toList();
   }
 

@@ -66,9 +66,8 @@ final class SlotWriter {
   void write(GroupState state, @Nullable Starts starts) {
     long sequence = ++requested;
     Pending before =
-        pending.getAndUpdate(
-            old ->
-                new Pending(sequence, state, starts == null && old != null ? old.starts : starts));
+        pending.getAndUpdate(old ->
+            new Pending(sequence, state, starts == null && old != null ? old.starts : starts));
     if (before == null) {
       background.execute(this::writePending);
     }

@@ -40,12 +40,11 @@ final class StoreReplay implements Consumer<WalContents> {
   public void accept(WalContents contents) {
     tombstones.read();
     List<LostRange> lost = contents.recovery().lost();
-    contents.replay(
-        found -> {
-          addLostRangesBefore(found.start(), lost);
-          addRecord(found);
-          return true;
-        });
+    contents.replay(found -> {
+      addLostRangesBefore(found.start(), lost);
+      addRecord(found);
+      return true;
+    });
     addLostRangesBefore(Long.MAX_VALUE, lost);
     groups.values().forEach(GroupEvents::abandonRewrite);
     zeros = ByteBuffer.allocate(0);

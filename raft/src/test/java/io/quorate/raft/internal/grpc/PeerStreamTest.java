@@ -178,13 +178,12 @@ class PeerStreamTest {
   private static void sendUntilReceived(GrpcTransport from, Recorder to, List<Message> messages) {
     await()
         .pollInterval(Duration.ofMillis(20))
-        .untilAsserted(
-            () -> {
-              messages.forEach(each -> from.send(0, 2, each, 0));
-              assertThat(List.copyOf(to.received))
-                  .extracting(Recorder.Received::message)
-                  .containsAll(messages);
-            });
+        .untilAsserted(() -> {
+          messages.forEach(each -> from.send(0, 2, each, 0));
+          assertThat(List.copyOf(to.received))
+              .extracting(Recorder.Received::message)
+              .containsAll(messages);
+        });
   }
 
   @Test

@@ -93,11 +93,10 @@ class RaftStoreTest {
   @Test
   void a_slot_that_cannot_be_written_stops_the_store() {
     StoreWorld world = StoreWorld.opened(1);
-    world.disk.plan(
-        op ->
-            op.kind() == Operation.Kind.WRITE && op.file().startsWith("hard-state")
-                ? new Fault.Fail(10)
-                : Fault.NONE);
+    world.disk.plan(op ->
+        op.kind() == Operation.Kind.WRITE && op.file().startsWith("hard-state")
+            ? new Fault.Fail(10)
+            : Fault.NONE);
     world.hardState(1, 1, 1);
     assertThat(StoreWorld.survives(world::sync)).isFalse();
     assertThat(world.group(1).store().persistedUpTo()).isZero();
@@ -180,11 +179,10 @@ class RaftStoreTest {
     world.hardState(1, 1, 1);
     world.sync();
     int[] forces = {0};
-    world.disk.plan(
-        op ->
-            op.kind() == Operation.Kind.FORCE && op.file().endsWith(".wal") && forces[0]++ >= 0
-                ? new Fault.Lie()
-                : Fault.NONE);
+    world.disk.plan(op ->
+        op.kind() == Operation.Kind.FORCE && op.file().endsWith(".wal") && forces[0]++ >= 0
+            ? new Fault.Lie()
+            : Fault.NONE);
     world.append(1, 1, 10);
     world.sync();
     world.hardState(1, 2, 1);

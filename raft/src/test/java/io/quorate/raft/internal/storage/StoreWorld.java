@@ -233,10 +233,9 @@ final class StoreWorld {
     groups.values().forEach(StoreWorld::updateDurable);
     store()
         .failure()
-        .ifPresent(
-            failed -> {
-              throw failed;
-            });
+        .ifPresent(failed -> {
+          throw failed;
+        });
     for (Group group : groups.values()) {
       assertThat(group.store().persistedUpTo()).isEqualTo(group.write);
     }
@@ -256,18 +255,17 @@ final class StoreWorld {
     StoreWorld fork = new StoreWorld(config);
     fork.disk = disk;
     fork.seed = seed + 100;
-    groups.forEach(
-        (number, group) -> {
-          Group forked = new Group(number);
-          forked.snapshotDisk = snapshotDisk.apply(group.snapshotDisk);
-          forked.hardState = group.hardState;
-          forked.log = new ArrayList<>(group.log);
-          forked.snapshot = group.snapshot;
-          forked.past = new ArrayList<>(group.past);
-          forked.durable = group.durable;
-          forked.boot = group.boot;
-          fork.groups.put(number, forked);
-        });
+    groups.forEach((number, group) -> {
+      Group forked = new Group(number);
+      forked.snapshotDisk = snapshotDisk.apply(group.snapshotDisk);
+      forked.hardState = group.hardState;
+      forked.log = new ArrayList<>(group.log);
+      forked.snapshot = group.snapshot;
+      forked.past = new ArrayList<>(group.past);
+      forked.durable = group.durable;
+      forked.boot = group.boot;
+      fork.groups.put(number, forked);
+    });
     return fork;
   }
 
@@ -318,11 +316,10 @@ final class StoreWorld {
     // The slot may be ahead of the log, which may be ahead of the last write reported as durable.
     assertThat(possible.subList(at, possible.size()))
         .as("valid hard states of group %d", group.number)
-        .anyMatch(
-            past ->
-                past.hardState.equals(found.hardState())
-                    || (past.hardState.term() < found.snapshot().term()
-                        && new HardState(found.snapshot().term(), 0).equals(found.hardState())));
+        .anyMatch(past ->
+            past.hardState.equals(found.hardState())
+                || (past.hardState.term() < found.snapshot().term()
+                    && new HardState(found.snapshot().term(), 0).equals(found.hardState())));
     group.hardState = found.hardState();
     group.log = new ArrayList<>(log);
     group.snapshot = found.snapshot();

@@ -118,14 +118,13 @@ class ServerTelemetryTest {
     AtomicReference<Number> within = new AtomicReference<>(0);
     try (ServerTelemetry telemetry = telemetry(disk)) {
       telemetry.disk().createDirectory();
-      disk.plan(
-          operation -> {
-            if (operation.kind() == Operation.Kind.FORCE) {
-              nanos.addAndGet(2_500_000_000L);
-              within.set(exported.value("quorate.raft.disk.force.wait", NODE));
-            }
-            return Fault.NONE;
-          });
+      disk.plan(operation -> {
+        if (operation.kind() == Operation.Kind.FORCE) {
+          nanos.addAndGet(2_500_000_000L);
+          within.set(exported.value("quorate.raft.disk.force.wait", NODE));
+        }
+        return Fault.NONE;
+      });
       try (DiskFile made = telemetry.disk().create("log")) {
         made.force();
       }

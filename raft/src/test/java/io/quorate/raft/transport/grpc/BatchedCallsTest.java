@@ -69,11 +69,10 @@ class BatchedCallsTest {
     var sent =
         follower
             .call(0, 2, number(-1), 0)
-            .thenApply(
-                _ ->
-                    IntStream.range(0, count)
-                        .mapToObj(i -> follower.call(0, 2, number(i), 0))
-                        .toList());
+            .thenApply(_ ->
+                IntStream.range(0, count)
+                    .mapToObj(i -> follower.call(0, 2, number(i), 0))
+                    .toList());
     await().until(() -> arrived.containsKey(-1));
     deliveries.set(0);
     arrived.remove(-1).complete(number(-1));

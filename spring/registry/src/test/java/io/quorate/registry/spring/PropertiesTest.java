@@ -43,11 +43,10 @@ class PropertiesTest {
 
   @Test
   void the_etcd_property_is_required() {
-    assertThatThrownBy(
-            () ->
-                applications.startAlone(
-                    new SpringApplicationBuilder(Applications.Client.class)
-                        .web(WebApplicationType.NONE)))
+    assertThatThrownBy(() ->
+            applications.startAlone(
+                new SpringApplicationBuilder(Applications.Client.class)
+                    .web(WebApplicationType.NONE)))
         .hasRootCauseMessage(
             "quorate.registry.etcd: none (expected: URLs such as http://10.0.0.1:2379)");
   }
@@ -62,13 +61,12 @@ class PropertiesTest {
           cacert=pom.xml              | pom.xml (expected: certificates in PEM)
           """)
   void an_unusable_certificate_fails_the_startup(String property, String message) {
-    assertThatThrownBy(
-            () ->
-                applications.startAlone(
-                    new SpringApplicationBuilder(Applications.Client.class)
-                        .web(WebApplicationType.NONE),
-                    "quorate.registry.etcd=https://127.0.0.1:1",
-                    "quorate.registry." + property))
+    assertThatThrownBy(() ->
+            applications.startAlone(
+                new SpringApplicationBuilder(Applications.Client.class)
+                    .web(WebApplicationType.NONE),
+                "quorate.registry.etcd=https://127.0.0.1:1",
+                "quorate.registry." + property))
         .hasMessageContaining(message);
   }
 

@@ -95,12 +95,11 @@ class PropertySourceTest {
                 .web(WebApplicationType.NONE),
             "quorate.registry.config=orders",
             "shop.greeting=local");
-    context.addApplicationListener(
-        event -> {
-          if (event instanceof ConfigurationChangedEvent changed) {
-            rebound.add(changed.keys());
-          }
-        });
+    context.addApplicationListener(event -> {
+      if (event instanceof ConfigurationChangedEvent changed) {
+        rebound.add(changed.keys());
+      }
+    });
     assertThat(context.getBean(Shop.class).greeting).isEqualTo("hello");
 
     configure(Map.of("shop.greeting", "welcome", "shop.same", "1"));
@@ -128,9 +127,8 @@ class PropertySourceTest {
 
   @Test
   void an_address_from_a_bean_method_fails_the_start_with_the_remedy() {
-    assertThatThrownBy(
-            () ->
-                applications.startAlone(with(LateAddress.class), "quorate.registry.config=orders"))
+    assertThatThrownBy(() ->
+            applications.startAlone(with(LateAddress.class), "quorate.registry.config=orders"))
         .hasMessageContainingAll("cacert", "ApplicationContextInitializer");
   }
 
@@ -156,12 +154,11 @@ class PropertySourceTest {
 
   @Test
   void a_late_placeholder_in_a_list_of_members_fails_the_start() {
-    assertThatThrownBy(
-            () ->
-                applications.start(
-                    with(LateMember.class),
-                    "quorate.registry.config=orders",
-                    "quorate.registry.etcd[0]=${own.etcd:http://127.0.0.1:1}"))
+    assertThatThrownBy(() ->
+            applications.start(
+                with(LateMember.class),
+                "quorate.registry.config=orders",
+                "quorate.registry.etcd[0]=${own.etcd:http://127.0.0.1:1}"))
         .hasMessageContaining("@PropertySource");
   }
 

@@ -128,16 +128,15 @@ class ShutdownTest {
     int afterServer = WebServerApplicationContext.START_STOP_LIFECYCLE_PHASE - 1;
     SpringApplicationBuilder application =
         new SpringApplicationBuilder(Applications.Server.class)
-            .initializers(
-                context -> {
-                  var beans = context.getBeanFactory();
-                  beans.registerSingleton(
-                      "first",
-                      new LifecycleProbe(
-                          SmartLifecycle.DEFAULT_PHASE, new AtomicBoolean(), recordState));
-                  beans.registerSingleton(
-                      "last", new LifecycleProbe(afterServer, new AtomicBoolean(), recordState));
-                });
+            .initializers(context -> {
+              var beans = context.getBeanFactory();
+              beans.registerSingleton(
+                  "first",
+                  new LifecycleProbe(
+                      SmartLifecycle.DEFAULT_PHASE, new AtomicBoolean(), recordState));
+              beans.registerSingleton(
+                  "last", new LifecycleProbe(afterServer, new AtomicBoolean(), recordState));
+            });
     ConfigurableApplicationContext context = applications.start(application, "server.port=" + port);
     orders.when(now -> now.serving().size() == 1).join();
     await().until(context.getBean(ServerRegistration.class)::state, "published"::equals);

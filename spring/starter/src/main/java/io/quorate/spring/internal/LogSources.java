@@ -24,14 +24,13 @@ public final class LogSources {
     this.qualified = qualified;
     this.beans = beans;
     joinable =
-        SingletonSupplier.of(
-            () ->
-                Stream.of(
-                        qualified.getIfAvailable(),
-                        beans.getBeanProvider(DataSource.class).getIfUnique())
-                    .filter(Objects::nonNull)
-                    .map(Databases::target)
-                    .toList());
+        SingletonSupplier.of(() ->
+            Stream.of(
+                    qualified.getIfAvailable(),
+                    beans.getBeanProvider(DataSource.class).getIfUnique())
+                .filter(Objects::nonNull)
+                .map(Databases::target)
+                .toList());
   }
 
   /** Returns the data source of the log's database. */

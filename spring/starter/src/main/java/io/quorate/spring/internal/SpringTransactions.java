@@ -176,11 +176,9 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
 
   private static boolean isInCompletionCallback() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(
-                    frame ->
-                        frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
-                            && frame.getMethodName().startsWith("invokeAfter")));
+        .walk(frames ->
+            frames.anyMatch(frame ->
+                frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
+                    && frame.getMethodName().startsWith("invokeAfter")));
   }
 }

@@ -19,15 +19,14 @@ public final class SpringApplications {
             "spring.cloud.inetutils.ignored-interfaces=.*",
             "quorate.registry.enabled=false",
             "quorate.barrier.retention=36500d")
-        .initializers(
-            context -> {
-              var registry = (GenericApplicationContext) context;
-              registry.registerBean(DataSource.class, () -> source);
-              registry.registerBean(
-                  "transactionManager",
-                  JdbcTransactionManager.class,
-                  () -> new JdbcTransactionManager(source));
-            })
+        .initializers(context -> {
+          var registry = (GenericApplicationContext) context;
+          registry.registerBean(DataSource.class, () -> source);
+          registry.registerBean(
+              "transactionManager",
+              JdbcTransactionManager.class,
+              () -> new JdbcTransactionManager(source));
+        })
         .run();
   }
 }

@@ -62,12 +62,11 @@ final class LeaseKeepAlive implements StreamObserver<LeaseKeepAliveResponse>, Au
    */
   private void retry() {
     CompletableFuture.delayedExecutor(RETRY_MILLIS, MILLISECONDS)
-        .execute(
-            () -> {
-              if (!isClosed) {
-                begin();
-              }
-            });
+        .execute(() -> {
+          if (!isClosed) {
+            begin();
+          }
+        });
   }
 
   @Override

@@ -15,18 +15,17 @@ final class Coverage {
   void add(Message request) {
     request
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              count(field.getFullName());
-              Collection<?> all = value instanceof Collection<?> many ? many : List.of(value);
-              for (Object each : all) {
-                if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                  add((Message) each);
-                } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
-                  count(field.getFullName() + "=" + each);
-                }
-              }
-            });
+        .forEach((field, value) -> {
+          count(field.getFullName());
+          Collection<?> all = value instanceof Collection<?> many ? many : List.of(value);
+          for (Object each : all) {
+            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+              add((Message) each);
+            } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
+              count(field.getFullName() + "=" + each);
+            }
+          }
+        });
   }
 
   void recordOutcome(String method, Object result) {

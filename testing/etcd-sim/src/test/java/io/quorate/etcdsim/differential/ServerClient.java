@@ -183,13 +183,12 @@ final class ServerClient implements AutoCloseable {
      */
     synchronized String transcript(long compacted) {
       StringBuilder text = new StringBuilder();
-      transcript.forEach(
-          (watcher, all) -> {
-            text.append("\n  ").append(watcher).append(':');
-            all.stream()
-                .filter(each -> !isDropped(all, each, compacted))
-                .forEach(each -> text.append(" [").append(text(each)).append(']'));
-          });
+      transcript.forEach((watcher, all) -> {
+        text.append("\n  ").append(watcher).append(':');
+        all.stream()
+            .filter(each -> !isDropped(all, each, compacted))
+            .forEach(each -> text.append(" [").append(text(each)).append(']'));
+      });
       return text.toString();
     }
 

@@ -39,12 +39,11 @@ final class ProcessFaults {
     for (long node : which) {
       pauses.add(group.node(node).pause(lasts));
     }
-    return Healing.of(
-        () -> {
-          for (Process each : pauses) {
-            each.waitFor();
-          }
-        });
+    return Healing.of(() -> {
+      for (Process each : pauses) {
+        each.waitFor();
+      }
+    });
   }
 
   Healing slow(List<Long> which, List<String> description) {

@@ -116,14 +116,13 @@ final class RaftLogFailoverTest {
 
     assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(32);
     RaftTransactionLog again = open(leader);
-    acknowledged.forEach(
-        (tx, count) -> {
-          List<LogRecord> records = again.read(tx);
-          assertThat(records).as("records of %s", tx).hasSize(count);
-          for (int seq = 0; seq < count; seq++) {
-            assertThat(records.get(seq)).isEqualTo(uniqueRecord(tx, seq));
-          }
-        });
+    acknowledged.forEach((tx, count) -> {
+      List<LogRecord> records = again.read(tx);
+      assertThat(records).as("records of %s", tx).hasSize(count);
+      for (int seq = 0; seq < count; seq++) {
+        assertThat(records.get(seq)).isEqualTo(uniqueRecord(tx, seq));
+      }
+    });
     assertThat(again.head(tx("late"))).isEmpty();
   }
 
@@ -179,20 +178,19 @@ final class RaftLogFailoverTest {
     AtomicBoolean finished = new AtomicBoolean();
     Thread linkCutter =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  while (!finished.get()) {
-                    // Cut only the return link, so that requests arrive but their responses are
-                    // lost.
-                    cluster.network().cut(leader, follower);
-                    cluster.network().heal(leader, follower);
-                    try {
-                      Thread.sleep(Duration.ofMillis(3));
-                    } catch (InterruptedException stop) {
-                      return;
-                    }
-                  }
-                });
+            .start(() -> {
+              while (!finished.get()) {
+                // Cut only the return link, so that requests arrive but their responses are
+                // lost.
+                cluster.network().cut(leader, follower);
+                cluster.network().heal(leader, follower);
+                try {
+                  Thread.sleep(Duration.ofMillis(3));
+                } catch (InterruptedException stop) {
+                  return;
+                }
+              }
+            });
     try {
       TxId tx = tx("contested");
       for (int seq = 0; seq < 100; seq++) {

@@ -108,12 +108,11 @@ final class TccOnRaftTest {
         CONFIG.withRuntime(
             CONFIG
                 .runtime()
-                .withListener(
-                    state -> {
-                      if (state.status() == CoordinatorState.Status.STOPPED) {
-                        stopped.complete(state);
-                      }
-                    }));
+                .withListener(state -> {
+                  if (state.status() == CoordinatorState.Status.STOPPED) {
+                    stopped.complete(state);
+                  }
+                }));
     try (var log = open(first);
         var otherLog = open(second);
         var before = TccCoordinator.open(log, watched, flights)) {

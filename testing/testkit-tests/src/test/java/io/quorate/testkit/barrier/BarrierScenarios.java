@@ -298,15 +298,14 @@ public abstract class BarrierScenarios {
               return new byte[0];
             });
     assertThat(failed).isInstanceOf(Verdict.Unknown.class);
-    assertThatThrownBy(
-            () ->
-                barrier.execute(
-                    shop.dataSource(),
-                    ref(Phase.TRY),
-                    c -> {
-                      shop.effect(c, ref(Phase.TRY));
-                      throw new IllegalStateException("a bug");
-                    }))
+    assertThatThrownBy(() ->
+            barrier.execute(
+                shop.dataSource(),
+                ref(Phase.TRY),
+                c -> {
+                  shop.effect(c, ref(Phase.TRY));
+                  throw new IllegalStateException("a bug");
+                }))
         .hasMessage("a bug");
     assertThat(shop.state(ref(Phase.TRY))).isZero();
     assertThat(shop.effects(ref(Phase.TRY))).isEmpty();
@@ -316,19 +315,17 @@ public abstract class BarrierScenarios {
   @Test
   void a_lost_commit_response_is_unknown_and_a_retry_resolves_it() throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
-    faulty.onCommit(
-        (connection, commit) -> {
-          commit.run();
-          throw new SQLException("connection lost after the commit", "08006");
-        });
+    faulty.onCommit((connection, commit) -> {
+      commit.run();
+      throw new SQLException("connection lost after the commit", "08006");
+    });
     assertThat(execute(faulty, ref(Phase.TRY))).isInstanceOf(Verdict.Unknown.class);
     assertThat(call(ref(Phase.TRY))).isEqualTo(new BarrierResult.Duplicate<>("did TRY"));
 
-    faulty.onCommit(
-        (connection, commit) -> {
-          connection.rollback();
-          throw new SQLException("connection lost before the commit", "08006");
-        });
+    faulty.onCommit((connection, commit) -> {
+      connection.rollback();
+      throw new SQLException("connection lost before the commit", "08006");
+    });
     assertThat(execute(faulty, ref(Phase.CONFIRM))).isInstanceOf(Verdict.Unknown.class);
     assertThat(call(ref(Phase.CONFIRM))).isEqualTo(new BarrierResult.Ran<>("did CONFIRM"));
     assertThat(shop.effects(ref(Phase.TRY))).isEqualTo("TRY CONFIRM");
@@ -362,14 +359,13 @@ public abstract class BarrierScenarios {
   void serialization_failures_are_retried_a_bounded_number_of_times() throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
     int[] failures = {3};
-    faulty.onCommit(
-        (connection, commit) -> {
-          if (failures[0]-- > 0) {
-            connection.rollback();
-            throw new SQLException("serialization failure", "40001");
-          }
-          commit.run();
-        });
+    faulty.onCommit((connection, commit) -> {
+      if (failures[0]-- > 0) {
+        connection.rollback();
+        throw new SQLException("serialization failure", "40001");
+      }
+      commit.run();
+    });
     assertThat(execute(faulty, ref(Phase.TRY))).isInstanceOf(Verdict.Ok.class);
     assertThat(shop.effects(ref(Phase.TRY))).isEqualTo("TRY");
 

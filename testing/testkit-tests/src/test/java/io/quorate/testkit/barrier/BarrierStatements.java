@@ -167,11 +167,10 @@ public abstract class BarrierStatements extends BarrierFailures {
   @Test
   void a_lost_response_to_statements_is_unknown_and_a_retry_resolves_it() throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
-    faulty.onCommit(
-        (connection, commit) -> {
-          commit.run();
-          throw new SQLException("connection lost after the commit", "08006");
-        });
+    faulty.onCommit((connection, commit) -> {
+      commit.run();
+      throw new SQLException("connection lost after the commit", "08006");
+    });
     for (Phase phase : new Phase[] {Phase.TRY, Phase.CONFIRM}) {
       BranchRef ref = ref(phase);
       assertThat(perform(faulty, ref)).isInstanceOf(Verdict.Unknown.class);

@@ -140,11 +140,10 @@ final class FrameworkBarrierTest {
     }
     Consumer<Runnable> rollsBack =
         task ->
-            template.executeWithoutResult(
-                tx -> {
-                  task.run();
-                  tx.setRollbackOnly();
-                });
+            template.executeWithoutResult(tx -> {
+              task.run();
+              tx.setRollbackOnly();
+            });
 
     assertThat(execute(rollsBack, phase, this::change)).isInstanceOf(Verdict.Unknown.class);
     assertThat(recorded.receipt()).isEqualTo(Receipt.ROLLED_BACK);
@@ -183,14 +182,13 @@ final class FrameworkBarrierTest {
   void a_swallowed_failure_of_the_work_is_rethrown() {
     var failure = new IllegalArgumentException("broken");
 
-    assertThatThrownBy(
-            () ->
-                execute(
-                    task -> swallowing(() -> commits.accept(task)).run(),
-                    Phase.TRY,
-                    connection -> {
-                      throw failure;
-                    }))
+    assertThatThrownBy(() ->
+            execute(
+                task -> swallowing(() -> commits.accept(task)).run(),
+                Phase.TRY,
+                connection -> {
+                  throw failure;
+                }))
         .isSameAs(failure);
     assertThat(recorded.isLostRace()).isFalse();
   }
@@ -258,10 +256,9 @@ final class FrameworkBarrierTest {
   void a_conflict_at_the_commit_is_a_lost_race() {
     SqlWork<byte[]> loses =
         connection -> {
-          beforeCommit(
-              () -> {
-                throw new OptimisticLockingFailureException("another buyer was first");
-              });
+          beforeCommit(() -> {
+            throw new OptimisticLockingFailureException("another buyer was first");
+          });
           return RESULT;
         };
 

@@ -34,10 +34,9 @@ final class H2BarrierTest extends BarrierRaces {
   @Override
   protected boolean isBlocked(Thread thread) {
     return Arrays.stream(thread.getStackTrace())
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals("org.h2.command.dml.Insert")
-                    || frame.getMethodName().equals("waitForThisToEnd"));
+        .anyMatch(frame ->
+            frame.getClassName().equals("org.h2.command.dml.Insert")
+                || frame.getMethodName().equals("waitForThisToEnd"));
   }
 
   @Override

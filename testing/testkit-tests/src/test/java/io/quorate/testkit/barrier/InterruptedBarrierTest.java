@@ -74,15 +74,14 @@ final class InterruptedBarrierTest {
 
   @Test
   void decide_frees_its_session() throws Exception {
-    assertSessionIsFreed(
-        () -> {
-          try (Connection connection = pool.getConnection()) {
-            connection.setAutoCommit(false);
-            return assertThatThrownBy(
-                    () -> barrier.decide(connection, ref, identity(), identity(), work))
-                .isInstanceOf(SQLException.class);
-          }
-        });
+    assertSessionIsFreed(() -> {
+      try (Connection connection = pool.getConnection()) {
+        connection.setAutoCommit(false);
+        return assertThatThrownBy(
+                () -> barrier.decide(connection, ref, identity(), identity(), work))
+            .isInstanceOf(SQLException.class);
+      }
+    });
   }
 
   @Test
@@ -109,11 +108,10 @@ final class InterruptedBarrierTest {
       holder.setAutoCommit(false);
       statement.execute(update);
       FutureTask<Boolean> keepsInterrupt =
-          new FutureTask<>(
-              () -> {
-                call.call();
-                return Thread.currentThread().isInterrupted();
-              });
+          new FutureTask<>(() -> {
+            call.call();
+            return Thread.currentThread().isInterrupted();
+          });
       Thread thread = Thread.startVirtualThread(keepsInterrupt);
       String sessions = "select pid from pg_stat_activity where ";
       String blocked = sessions + "application_name = ? and wait_event_type = 'Lock'";

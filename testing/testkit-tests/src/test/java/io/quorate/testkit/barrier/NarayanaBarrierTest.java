@@ -68,17 +68,15 @@ final class NarayanaBarrierTest {
     pool =
         AgroalDataSource.from(
             new AgroalDataSourceConfigurationSupplier()
-                .connectionPoolConfiguration(
-                    settings ->
-                        settings
-                            .maxSize(1)
-                            .acquisitionTimeout(Duration.ofSeconds(30))
-                            .transactionIntegration(enlisting)
-                            .connectionFactoryConfiguration(
-                                factory ->
-                                    factory
-                                        .jdbcUrl(database.getURL())
-                                        .principal(new NamePrincipal(Postgres.USER)))));
+                .connectionPoolConfiguration(settings ->
+                    settings
+                        .maxSize(1)
+                        .acquisitionTimeout(Duration.ofSeconds(30))
+                        .transactionIntegration(enlisting)
+                        .connectionFactoryConfiguration(factory ->
+                            factory
+                                .jdbcUrl(database.getURL())
+                                .principal(new NamePrincipal(Postgres.USER)))));
   }
 
   @AfterEach
@@ -108,13 +106,12 @@ final class NarayanaBarrierTest {
 
   @Test
   void the_barriers_own_transaction_is_rejected_inside_a_jta_transaction() {
-    transactions.accept(
-        () ->
-            assertThatThrownBy(() -> barrier.execute(pool, REF, TAKE))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll(
-                    "barrier inside a JTA transaction",
-                    "execute(dataSource, transactions, ref, work)"));
+    transactions.accept(() ->
+        assertThatThrownBy(() -> barrier.execute(pool, REF, TAKE))
+            .isInstanceOf(IllegalStateException.class)
+            .hasMessageContainingAll(
+                "barrier inside a JTA transaction",
+                "execute(dataSource, transactions, ref, work)"));
 
     assertThat(number("select free from stock")).isEqualTo(10);
     assertThat(number("select count(*) from tx_barrier")).isZero();
@@ -181,11 +178,10 @@ final class NarayanaBarrierTest {
       holder.setAutoCommit(false);
       TAKE.on(holder);
       Thread call =
-          Thread.startVirtualThread(
-              () -> {
-                var unused =
-                    catchThrowable(() -> barrier.execute(pool, transactions, REF, writesAtCommit));
-              });
+          Thread.startVirtualThread(() -> {
+            var unused =
+                catchThrowable(() -> barrier.execute(pool, transactions, REF, writesAtCommit));
+          });
       await().until(() -> number(waiting) == 1);
 
       call.interrupt();

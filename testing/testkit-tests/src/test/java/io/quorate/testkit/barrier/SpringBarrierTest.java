@@ -65,11 +65,10 @@ final class SpringBarrierTest {
 
   @Test
   void a_refusal_rolls_back_the_work_but_not_an_outer_transaction() {
-    transaction.executeWithoutResult(
-        status -> {
-          assertThat(debit(500)).isEqualTo(new Verdict.No("no funds"));
-          sql.sql("insert into debit values (1)").update();
-        });
+    transaction.executeWithoutResult(status -> {
+      assertThat(debit(500)).isEqualTo(new Verdict.No("no funds"));
+      sql.sql("insert into debit values (1)").update();
+    });
 
     assertThat(debits()).containsExactly(1);
   }

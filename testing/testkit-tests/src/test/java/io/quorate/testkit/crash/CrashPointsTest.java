@@ -34,15 +34,14 @@ final class CrashPointsTest {
   void only_the_dynamic_test_for_the_mishandled_fault_fails() {
     List<String> failed = new ArrayList<>();
     CrashPointTests.of(CrashPoints.of(CHAIN.with(Flaw.THROWS_AT_ONGOING), INPUT))
-        .forEach(
-            test -> {
-              try {
-                test.getExecutable().execute();
-              } catch (Throwable thrown) {
-                assertThat(thrown).isInstanceOf(CrashViolation.class);
-                failed.add(test.getDisplayName());
-              }
-            });
+        .forEach(test -> {
+          try {
+            test.getExecutable().execute();
+          } catch (Throwable thrown) {
+            assertThat(thrown).isInstanceOf(CrashViolation.class);
+            failed.add(test.getDisplayName());
+          }
+        });
     assertThat(failed).containsExactly("ongoing");
   }
 
@@ -79,14 +78,13 @@ final class CrashPointsTest {
             .faultsMax(8);
     assertThatExceptionOfType(CrashViolation.class)
         .isThrownBy(() -> points.sample(2_000))
-        .satisfies(
-            found -> {
-              assertThat(found.invariant()).isEqualTo("INV-tx-H");
-              assertThat(found.replay().split(",")).as("faults needed: %s", found).hasSize(1);
-              assertThatExceptionOfType(CrashViolation.class)
-                  .isThrownBy(() -> points.replay(found.replay()))
-                  .satisfies(again -> assertThat(again.trace()).isEqualTo(found.trace()));
-            });
+        .satisfies(found -> {
+          assertThat(found.invariant()).isEqualTo("INV-tx-H");
+          assertThat(found.replay().split(",")).as("faults needed: %s", found).hasSize(1);
+          assertThatExceptionOfType(CrashViolation.class)
+              .isThrownBy(() -> points.replay(found.replay()))
+              .satisfies(again -> assertThat(again.trace()).isEqualTo(found.trace()));
+        });
   }
 
   @Tag("integration")
@@ -107,11 +105,10 @@ final class CrashPointsTest {
   void a_nondeterministic_protocol_is_detected() {
     int[] calls = new int[1];
     ToyProtocol nondeterministic =
-        CHAIN.work(
-            (state, call) -> {
-              calls[0]++;
-              return calls[0] % 7 == 0 ? new Verdict.No("in a bad mood") : new Verdict.Ok(INPUT);
-            });
+        CHAIN.work((state, call) -> {
+          calls[0]++;
+          return calls[0] % 7 == 0 ? new Verdict.No("in a bad mood") : new Verdict.Ok(INPUT);
+        });
     assertThatExceptionOfType(NotDeterministicException.class)
         .isThrownBy(
             () -> CrashPoints.of(nondeterministic, INPUT).performing(() -> {}, () -> {}).exhaust())
@@ -178,11 +175,10 @@ final class CrashPointsTest {
         CrashPoints.of(bank.protocol(), INPUT).performingUnguarded(bank::reset, bank::check);
     assertThatExceptionOfType(CrashViolation.class)
         .isThrownBy(points.only(Set.of(Fault.DUPLICATE))::exhaust)
-        .satisfies(
-            found -> {
-              assertThat(found.invariant()).isEqualTo("CHECK");
-              assertThat(found).hasMessageContaining("expected: 20");
-            });
+        .satisfies(found -> {
+          assertThat(found.invariant()).isEqualTo("CHECK");
+          assertThat(found).hasMessageContaining("expected: 20");
+        });
     Bank careful = new Bank(true);
     CrashReport report =
         CrashPoints.of(careful.protocol(), INPUT)
@@ -194,13 +190,12 @@ final class CrashPointsTest {
   @Test
   void an_exception_from_step_code_is_an_unknown_verdict() {
     ToyProtocol throwing =
-        CHAIN.work(
-            (state, call) -> {
-              if (call.ref().branch().equals("b") && call.ref().phase() == Phase.TRY) {
-                throw new Refusal("not a verdict here");
-              }
-              return new Verdict.Ok(INPUT);
-            });
+        CHAIN.work((state, call) -> {
+          if (call.ref().branch().equals("b") && call.ref().phase() == Phase.TRY) {
+            throw new Refusal("not a verdict here");
+          }
+          return new Verdict.Ok(INPUT);
+        });
     CrashReport report =
         CrashPoints.of(throwing, INPUT).performing(() -> {}, () -> {}).faultsMax(0).exhaust();
     assertThat(report.ends()).containsExactly(Map.entry("undone", 1L));

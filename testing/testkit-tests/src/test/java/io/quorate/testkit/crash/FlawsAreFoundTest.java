@@ -69,11 +69,10 @@ final class FlawsAreFoundTest {
             "INV-tx-H"));
     assertThat(cases).containsOnlyKeys(Flaw.values());
     return cases.entrySet().stream()
-        .map(
-            each ->
-                DynamicTest.dynamicTest(
-                    each.getKey() + " violates " + each.getValue().invariant(),
-                    () -> assertFound(each.getValue().points(), each.getValue().invariant())));
+        .map(each ->
+            DynamicTest.dynamicTest(
+                each.getKey() + " violates " + each.getValue().invariant(),
+                () -> assertFound(each.getValue().points(), each.getValue().invariant())));
   }
 
   private record Case(CrashPoints points, String invariant) {}
@@ -176,9 +175,8 @@ final class FlawsAreFoundTest {
     return points.with(
         points
             .settings()
-            .logs(
-                clock ->
-                    SimLogHandle.on(SimTransactionLog.on(clock), log -> new FlawedLog(log, flaw))));
+            .logs(clock ->
+                SimLogHandle.on(SimTransactionLog.on(clock), log -> new FlawedLog(log, flaw))));
   }
 
   @Test
@@ -223,11 +221,10 @@ final class FlawsAreFoundTest {
     assertThat(found.trace().lines()).anyMatch(line -> line.matches(".*net +REFUSAL +c TRY"));
     assertThatExceptionOfType(CrashViolation.class)
         .isThrownBy(() -> points.replay(found.replay()))
-        .satisfies(
-            again -> {
-              assertThat(again.trace()).isEqualTo(found.trace());
-              assertThat(again).hasMessage(found.getMessage());
-            });
+        .satisfies(again -> {
+          assertThat(again.trace()).isEqualTo(found.trace());
+          assertThat(again).hasMessage(found.getMessage());
+        });
     assertThat(CrashPoints.of(LONG_CHAIN, INPUT).replay(found.replay()).lines())
         .as("the same choices, without the flaw")
         .isNotEmpty();

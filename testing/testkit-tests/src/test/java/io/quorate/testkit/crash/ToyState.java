@@ -129,12 +129,11 @@ record ToyState(
 
   List<String> namesOf(Status status) {
     List<String> names = new ArrayList<>();
-    steps.forEach(
-        (name, step) -> {
-          if (step.status() == status) {
-            names.add(name);
-          }
-        });
+    steps.forEach((name, step) -> {
+      if (step.status() == status) {
+        names.add(name);
+      }
+    });
     return names;
   }
 }

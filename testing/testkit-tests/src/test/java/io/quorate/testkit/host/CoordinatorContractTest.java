@@ -163,10 +163,9 @@ class CoordinatorContractTest {
     TxId id = operator.unfinished(1).getFirst().tx();
     // The request is processed after the failed call, which evicts a saga.
     await()
-        .until(
-            () ->
-                operator.cancel(id, "ops", "too late").branches().stream()
-                    .anyMatch(branch -> branch.attempts() > 0));
+        .until(() ->
+            operator.cancel(id, "ops", "too late").branches().stream()
+                .anyMatch(branch -> branch.attempts() > 0));
 
     caller.interrupt();
 
@@ -232,10 +231,9 @@ class CoordinatorContractTest {
         RuntimeConfig.defaults()
             .withLease(Duration.ofMinutes(10))
             .withPollInterval(Duration.ofMillis(20))
-            .withListener(
-                state -> {
-                  throw new AssertionError("a failing listener does not affect the next one");
-                })
+            .withListener(state -> {
+              throw new AssertionError("a failing listener does not affect the next one");
+            })
             .withListener(state -> notified.add(state.status()));
     subject =
         CoordinatorUnderTest.create(

@@ -102,24 +102,22 @@ record CoordinatorUnderTest(
 
   private static Participant<String, String> seats(FaultyDataSource.SqlAction lastCall) {
     return Participant.named("seats", String.class, String.class)
-        .calls(
-            (ref, seat) -> {
-              if (ref.phase() == Phase.CONFIRM) {
-                lastCall.run();
-              }
-              return new Verdict.Ok(new byte[0]);
-            });
+        .calls((ref, seat) -> {
+          if (ref.phase() == Phase.CONFIRM) {
+            lastCall.run();
+          }
+          return new Verdict.Ok(new byte[0]);
+        });
   }
 
   private static io.quorate.twopc.Participant store(
       String name, DataSource database, FaultyDataSource.SqlAction lastCall) {
     FaultyDataSource source = new FaultyDataSource(database, () -> Duration.ZERO);
-    source.onStatement(
-        (connection, sql) -> {
-          if (sql.toLowerCase(Locale.ROOT).contains("commit prepared")) {
-            lastCall.run();
-          }
-        });
+    source.onStatement((connection, sql) -> {
+      if (sql.toLowerCase(Locale.ROOT).contains("commit prepared")) {
+        lastCall.run();
+      }
+    });
     return io.quorate.twopc.Participant.postgres(name, source);
   }
 
@@ -145,15 +143,14 @@ record CoordinatorUnderTest(
       TwoPhaseCoordinator twoPhase, List<io.quorate.twopc.Participant> stores) {
     Callable<Outcome<?>> run =
         () ->
-            twoPhase.run(
-                tx -> {
-                  for (var store : stores) {
-                    try (Statement insert = tx.connection(store).createStatement()) {
-                      insert.execute("insert into booking default values");
-                    }
-                  }
-                  return "booked";
-                });
+            twoPhase.run(tx -> {
+              for (var store : stores) {
+                try (Statement insert = tx.connection(store).createStatement()) {
+                  insert.execute("insert into booking default values");
+                }
+              }
+              return "booked";
+            });
     return new CoordinatorUnderTest(
         run, twoPhase::outcome, twoPhase::state, twoPhase::operator, twoPhase::close);
   }

@@ -261,12 +261,11 @@ final class HandWrittenHistoriesTest {
         Map<String, Register.Content> state, Operation operation) {
       return register
           .step(state.getOrDefault(operation.key(), register.initial()), operation)
-          .map(
-              content -> {
-                Map<String, Register.Content> next = new HashMap<>(state);
-                next.put(operation.key(), content);
-                return next;
-              });
+          .map(content -> {
+            Map<String, Register.Content> next = new HashMap<>(state);
+            next.put(operation.key(), content);
+            return next;
+          });
     }
   }
 

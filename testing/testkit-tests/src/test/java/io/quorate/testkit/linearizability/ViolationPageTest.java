@@ -66,11 +66,10 @@ final class ViolationPageTest {
         drawing(page(put(1, 1, 0, 10), unknownPut(4, 2, 5), get(3, 2, 40, 50), get(3, 1, 60, 70)));
     assertThat(groups(drawing, "unknown"))
         .singleElement()
-        .satisfies(
-            group -> {
-              assertThat(group.getElementsByTagName("path").getLength()).isEqualTo(1);
-              assertThat(group.getElementsByTagName("rect").getLength()).isZero();
-            });
+        .satisfies(group -> {
+          assertThat(group.getElementsByTagName("path").getLength()).isEqualTo(1);
+          assertThat(group.getElementsByTagName("rect").getLength()).isZero();
+        });
   }
 
   @Test

@@ -56,17 +56,15 @@ final class CommitGate implements AutoCloseable {
   /** Starts an append on another thread, and returns when it waits in the queue of the writer. */
   static Future<?> enqueue(JdbcTransactionLog log, Epoch epoch, LogRecord record) {
     FutureTask<?> append =
-        new FutureTask<>(
-            () -> {
-              log.append(epoch, List.of(record));
-              return null;
-            });
+        new FutureTask<>(() -> {
+          log.append(epoch, List.of(record));
+          return null;
+        });
     Thread caller = Thread.startVirtualThread(append);
     Await.await()
-        .until(
-            () ->
-                Arrays.stream(caller.getStackTrace())
-                    .anyMatch(frame -> frame.getMethodName().equals("join")));
+        .until(() ->
+            Arrays.stream(caller.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("join")));
     return append;
   }
 

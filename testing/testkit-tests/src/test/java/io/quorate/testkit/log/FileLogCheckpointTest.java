@@ -127,18 +127,17 @@ class FileLogCheckpointTest {
       List<Callable<Void>> writers = new ArrayList<>();
       for (int w = 0; w < 8; w++) {
         int writer = w;
-        writers.add(
-            () -> {
-              for (int round = 0; round < 1200; round++) {
-                for (int slot = 0; slot < 4; slot++) {
-                  TxId tx = tx("w-" + writer + "-" + (round / 8 * 4 + slot));
-                  LogRecord next = next(tx, round % 8, slot > 0);
-                  log.append(epoch, List.of(next));
-                  written.computeIfAbsent(tx, unknown -> new ArrayList<>()).add(next);
-                }
-              }
-              return null;
-            });
+        writers.add(() -> {
+          for (int round = 0; round < 1200; round++) {
+            for (int slot = 0; slot < 4; slot++) {
+              TxId tx = tx("w-" + writer + "-" + (round / 8 * 4 + slot));
+              LogRecord next = next(tx, round % 8, slot > 0);
+              log.append(epoch, List.of(next));
+              written.computeIfAbsent(tx, unknown -> new ArrayList<>()).add(next);
+            }
+          }
+          return null;
+        });
       }
       try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
         for (Future<Void> each : executor.invokeAll(writers)) {
@@ -150,14 +149,13 @@ class FileLogCheckpointTest {
     }
     try (TransactionLog log = home.open()) {
       assertThat(written).hasSize(8 * 600);
-      written.forEach(
-          (tx, records) -> {
-            boolean mayBeForgotten = records.getLast().kind() == LogRecord.Kind.END;
-            List<LogRecord> read = log.read(tx);
-            if (!mayBeForgotten || !read.isEmpty()) {
-              assertThat(read).as(tx.value()).isEqualTo(records);
-            }
-          });
+      written.forEach((tx, records) -> {
+        boolean mayBeForgotten = records.getLast().kind() == LogRecord.Kind.END;
+        List<LogRecord> read = log.read(tx);
+        if (!mayBeForgotten || !read.isEmpty()) {
+          assertThat(read).as(tx.value()).isEqualTo(records);
+        }
+      });
     }
   }
 

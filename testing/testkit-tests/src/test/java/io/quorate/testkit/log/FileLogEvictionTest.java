@@ -200,11 +200,10 @@ class FileLogEvictionTest {
     for (int from = before.disk.changes(); from < whole.disk.changes(); from++) {
       FileLogWorld world = newWorld();
       int full = from;
-      world.disk.plan(
-          op ->
-              op.index() >= full && op.kind() == Operation.Kind.CREATE
-                  ? new Fault.Fail(0)
-                  : Fault.NONE);
+      world.disk.plan(op ->
+          op.index() >= full && op.kind() == Operation.Kind.CREATE
+              ? new Fault.Fail(0)
+              : Fault.NONE);
       if (untilCheckpoint(world, endLarge(world))) {
         continue;
       }

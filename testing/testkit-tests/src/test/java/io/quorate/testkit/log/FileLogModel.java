@@ -108,13 +108,12 @@ final class FileLogModel {
   /** Returns the IDs that are due at {@code now} for a newly acquired epoch. */
   Set<TxId> due(Instant now) {
     Set<TxId> ids = new HashSet<>();
-    transactions.forEach(
-        (id, tx) -> {
-          Instant due = tx.last().due();
-          if (tx.status() == Status.OPEN && (due == null || !due.isAfter(now))) {
-            ids.add(id);
-          }
-        });
+    transactions.forEach((id, tx) -> {
+      Instant due = tx.last().due();
+      if (tx.status() == Status.OPEN && (due == null || !due.isAfter(now))) {
+        ids.add(id);
+      }
+    });
     return ids;
   }
 }

@@ -161,9 +161,8 @@ final class FileLogWorld {
 
   private String lines() {
     return log().list(EnumSet.allOf(Status.class), null, 100_000).stream()
-        .map(
-            head ->
-                FileLogModel.line(log().read(head.tx()), head.status(), head.due(), head.epoch()))
+        .map(head ->
+            FileLogModel.line(log().read(head.tx()), head.status(), head.due(), head.epoch()))
         .collect(Collectors.joining("\n"));
   }
 

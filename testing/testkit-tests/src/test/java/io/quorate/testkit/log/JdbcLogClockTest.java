@@ -82,12 +82,11 @@ final class JdbcLogClockTest {
     nowAfterCeilingUpdate();
     CountDownLatch committing = new CountDownLatch(1);
     CountDownLatch mayCommit = new CountDownLatch(1);
-    source.onCommit(
-        (connection, commit) -> {
-          committing.countDown();
-          awaitLatch(mayCommit);
-          commit.run();
-        });
+    source.onCommit((connection, commit) -> {
+      committing.countDown();
+      awaitLatch(mayCommit);
+      commit.run();
+    });
     // Near the ceiling, an update starts in advance.
     nanos.addAndGet(CEILING.minus(RETRY).toNanos());
     Instant before = log.now();
@@ -108,12 +107,11 @@ final class JdbcLogClockTest {
     Instant before = nowAfterCeilingUpdate();
     nanos.addAndGet(PAST_CEILING.toNanos());
     CountDownLatch poolTimedOut = new CountDownLatch(1);
-    source.onConnect(
-        () -> {
-          attempts.incrementAndGet();
-          awaitLatch(poolTimedOut);
-          throw new SQLTransientConnectionException("timed out waiting for a pooled connection");
-        });
+    source.onConnect(() -> {
+      attempts.incrementAndGet();
+      awaitLatch(poolTimedOut);
+      throw new SQLTransientConnectionException("timed out waiting for a pooled connection");
+    });
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Instant>> all = new ArrayList<>();
       for (int i = 0; i < 64; i++) {
@@ -137,12 +135,11 @@ final class JdbcLogClockTest {
     Instant before = nowAfterCeilingUpdate();
     nanos.addAndGet(PAST_CEILING.toNanos());
     List<Thread> raising = new CopyOnWriteArrayList<>();
-    source.onConnect(
-        () -> {
-          raising.add(Thread.currentThread());
-          attempts.incrementAndGet();
-          throw new SQLTransientConnectionException("the database is unavailable", "08001");
-        });
+    source.onConnect(() -> {
+      raising.add(Thread.currentThread());
+      attempts.incrementAndGet();
+      throw new SQLTransientConnectionException("the database is unavailable", "08001");
+    });
     await().until(() -> !log.now().isAfter(before.plus(CEILING)) && attempts.get() == 1);
     raising.getLast().join(); // The backoff starts when the failed attempt ends.
     Instant frozenTime = log.now();
@@ -162,14 +159,13 @@ final class JdbcLogClockTest {
   void a_failed_ceiling_update_does_not_fail_the_next_append() throws Exception {
     nowAfterCeilingUpdate();
     nanos.addAndGet(PAST_CEILING.toNanos());
-    source.onStatement(
-        (connection, sql) -> {
-          if (sql.contains("set clock") && attempts.incrementAndGet() == 1) {
-            try (Statement statement = connection.createStatement()) {
-              statement.execute("select 1 / 0");
-            }
-          }
-        });
+    source.onStatement((connection, sql) -> {
+      if (sql.contains("set clock") && attempts.incrementAndGet() == 1) {
+        try (Statement statement = connection.createStatement()) {
+          statement.execute("select 1 / 0");
+        }
+      }
+    });
     log.append(epoch, List.of(begin(tx("t"))));
     assertThat(attempts).hasValue(1);
     assertThat(log.read(tx("t"))).hasSize(1);

@@ -29,13 +29,12 @@ final class JdbcLogConfigTest {
             Map.entry("idleConnectionAfter", b -> b.idleConnectionAfter(Duration.ofHours(1))),
             Map.entry("unavailableAfter", b -> b.unavailableAfter(Duration.ofHours(1))),
             Map.entry("ioTimeout", b -> b.ioTimeout(Duration.ZERO)));
-    wrong.forEach(
-        (option, set) ->
-            assertThatIllegalArgumentException()
-                .as(option)
-                .isThrownBy(() -> set.apply(JdbcLogConfig.builder(new JdbcDataSource())).build())
-                .withMessageStartingWith(option + ":")
-                .withMessageContaining("expected:"));
+    wrong.forEach((option, set) ->
+        assertThatIllegalArgumentException()
+            .as(option)
+            .isThrownBy(() -> set.apply(JdbcLogConfig.builder(new JdbcDataSource())).build())
+            .withMessageStartingWith(option + ":")
+            .withMessageContaining("expected:"));
   }
 
   @Test

@@ -164,12 +164,11 @@ final class JdbcLogDamageTest {
           CountDownLatch held = new CountDownLatch(1);
           CountDownLatch resume = new CountDownLatch(1);
           home.faults(log)
-              .onCommit(
-                  (connection, commit) -> {
-                    held.countDown();
-                    await(resume);
-                    commit.run();
-                  });
+              .onCommit((connection, commit) -> {
+                held.countDown();
+                await(resume);
+                commit.run();
+              });
           List<FutureTask<Void>> others = new ArrayList<>();
           others.add(start(step(tx("a"), 1)));
           await(held);
@@ -243,11 +242,10 @@ final class JdbcLogDamageTest {
 
   private FutureTask<Void> start(LogRecord record) {
     FutureTask<Void> append =
-        new FutureTask<>(
-            () -> {
-              log.append(epoch, List.of(record));
-              return null;
-            });
+        new FutureTask<>(() -> {
+          log.append(epoch, List.of(record));
+          return null;
+        });
     Thread.ofVirtual().start(append);
     return append;
   }

@@ -65,13 +65,12 @@ final class JdbcLogFaultsTest {
   @Test
   void a_commit_whose_response_is_lost_is_verified_by_reading_it_back() throws Exception {
     AtomicInteger commits = new AtomicInteger();
-    faults.onCommit(
-        (connection, commit) -> {
-          commit.run();
-          if (commits.getAndIncrement() == 0) {
-            throw new SQLException("connection reset", "08006");
-          }
-        });
+    faults.onCommit((connection, commit) -> {
+      commit.run();
+      if (commits.getAndIncrement() == 0) {
+        throw new SQLException("connection reset", "08006");
+      }
+    });
     log.append(epoch, List.of(step(tx("t"), 1)));
     assertThat(log.read(tx("t"))).containsExactly(begin(tx("t")), step(tx("t"), 1));
   }
@@ -79,13 +78,12 @@ final class JdbcLogFaultsTest {
   @Test
   void an_append_whose_server_dies_at_commit_is_written_once() throws Exception {
     AtomicInteger deaths = new AtomicInteger();
-    faults.onCommit(
-        (connection, commit) -> {
-          if (deaths.getAndIncrement() == 0) {
-            home.terminate(log);
-          }
-          commit.run();
-        });
+    faults.onCommit((connection, commit) -> {
+      if (deaths.getAndIncrement() == 0) {
+        home.terminate(log);
+      }
+      commit.run();
+    });
     log.append(epoch, List.of(step(tx("t"), 1)));
     assertThat(log.read(tx("t"))).hasSize(2);
   }
@@ -96,15 +94,14 @@ final class JdbcLogFaultsTest {
       TxId tx = tx("lazy-" + written);
       log.append(epoch, List.of(begin(tx)));
       AtomicInteger commits = new AtomicInteger();
-      faults.onCommit(
-          (connection, commit) -> {
-            if (commits.getAndIncrement() > 0 || written) {
-              commit.run();
-            }
-            if (commits.get() == 1) {
-              throw new SQLException("connection reset", "08006");
-            }
-          });
+      faults.onCommit((connection, commit) -> {
+        if (commits.getAndIncrement() > 0 || written) {
+          commit.run();
+        }
+        if (commits.get() == 1) {
+          throw new SQLException("connection reset", "08006");
+        }
+      });
       log.append(epoch, List.of(lazy(step(tx, 1))));
       log.append(epoch, List.of(lazy(step(tx, 2))));
       // This append may share the failed batch. If its outcome is unknown, a read resolves it.
@@ -124,12 +121,11 @@ final class JdbcLogFaultsTest {
   @Test
   void a_connection_lost_before_commit_is_retried_transparently() throws Exception {
     AtomicInteger failures = new AtomicInteger();
-    faults.onStatement(
-        (connection, sql) -> {
-          if (sql.contains("for key share") && failures.getAndIncrement() < 3) {
-            home.terminate(log);
-          }
-        });
+    faults.onStatement((connection, sql) -> {
+      if (sql.contains("for key share") && failures.getAndIncrement() < 3) {
+        home.terminate(log);
+      }
+    });
     log.append(epoch, List.of(step(tx("t"), 1)));
     assertThat(failures).hasValueGreaterThan(3);
     assertThat(log.read(tx("t"))).hasSize(2);
@@ -169,12 +165,11 @@ final class JdbcLogFaultsTest {
   void a_lazy_append_conflicts_with_an_append_in_flight() throws Exception {
     CountDownLatch commitReached = new CountDownLatch(1);
     CountDownLatch resume = new CountDownLatch(1);
-    faults.onCommit(
-        (connection, commit) -> {
-          commitReached.countDown();
-          awaitLatch(resume);
-          commit.run();
-        });
+    faults.onCommit((connection, commit) -> {
+      commitReached.countDown();
+      awaitLatch(resume);
+      commit.run();
+    });
     FutureTask<Void> forced = start(step(tx("t"), 1));
     awaitLatch(commitReached);
     FutureTask<Void> same = start(lazy(step(tx("t"), 1)));
@@ -195,12 +190,11 @@ final class JdbcLogFaultsTest {
       log.append(application, due(begin(tx("joined")), Instant.EPOCH));
       CountDownLatch commitReached = new CountDownLatch(1);
       CountDownLatch resume = new CountDownLatch(1);
-      faults.onCommit(
-          (connection, commit) -> {
-            commitReached.countDown();
-            awaitLatch(resume);
-            commit.run();
-          });
+      faults.onCommit((connection, commit) -> {
+        commitReached.countDown();
+        awaitLatch(resume);
+        commit.run();
+      });
       List<FutureTask<Void>> appends = new ArrayList<>();
       appends.add(start(begin(tx("first"))));
       awaitLatch(commitReached);
@@ -254,12 +248,11 @@ final class JdbcLogFaultsTest {
     CountDownLatch resume = new CountDownLatch(1);
     ownHome
         .faults(smallQueueLog)
-        .onCommit(
-            (connection, commit) -> {
-              commitReached.countDown();
-              awaitLatch(resume);
-              commit.run();
-            });
+        .onCommit((connection, commit) -> {
+          commitReached.countDown();
+          awaitLatch(resume);
+          commit.run();
+        });
     FutureTask<Void> first = start(smallQueueLog, ownEpoch, step(tx("full"), 1));
     awaitLatch(commitReached);
     List<FutureTask<Void>> waiting = new ArrayList<>();
@@ -267,11 +260,10 @@ final class JdbcLogFaultsTest {
     for (int i = 0; i < 4; i++) {
       LogRecord large = body(begin(tx("queued-" + i)), new byte[30_000]);
       FutureTask<Void> append =
-          new FutureTask<>(
-              () -> {
-                smallQueueLog.append(ownEpoch, List.of(large));
-                return null;
-              });
+          new FutureTask<>(() -> {
+            smallQueueLog.append(ownEpoch, List.of(large));
+            return null;
+          });
       waiting.add(append);
       threads.add(Thread.ofPlatform().start(append));
     }
@@ -304,12 +296,11 @@ final class JdbcLogFaultsTest {
     CountDownLatch resume = new CountDownLatch(1);
     ownHome
         .faults(failingLog)
-        .onCommit(
-            (connection, commit) -> {
-              commitReached.countDown();
-              awaitLatch(resume);
-              throw new IllegalStateException("a bug of the driver");
-            });
+        .onCommit((connection, commit) -> {
+          commitReached.countDown();
+          awaitLatch(resume);
+          throw new IllegalStateException("a bug of the driver");
+        });
     failingLog.append(ownEpoch, List.of(lazy(step(tx("a"), 1))));
     FutureTask<Void> forced = start(failingLog, ownEpoch, step(tx("b"), 1));
     awaitLatch(commitReached);
@@ -337,11 +328,10 @@ final class JdbcLogFaultsTest {
 
   private static FutureTask<Void> start(JdbcTransactionLog log, Epoch epoch, LogRecord record) {
     FutureTask<Void> append =
-        new FutureTask<>(
-            () -> {
-              log.append(epoch, List.of(record));
-              return null;
-            });
+        new FutureTask<>(() -> {
+          log.append(epoch, List.of(record));
+          return null;
+        });
     Thread.ofVirtual().start(append);
     return append;
   }

@@ -97,10 +97,9 @@ final class JdbcLogLateRequestTest {
       throws Exception {
     open(Duration.ZERO, LEASE);
     RoundTripProxy.Delayed late = delayWholeRequest();
-    faults.onConnect(
-        () -> {
-          throw new SQLException("connection refused", "08001");
-        });
+    faults.onConnect(() -> {
+      throw new SQLException("connection refused", "08001");
+    });
     assertThatThrownBy(() -> append(begin(ID))).isInstanceOf(IndeterminateException.class);
     faults.onConnect(() -> {});
     assertThat(log.read(ID)).isEmpty();
@@ -143,15 +142,13 @@ final class JdbcLogLateRequestTest {
   void reading_back_waits_for_a_commit_that_is_still_running() throws Exception {
     open(Duration.ZERO, LEASE);
     FutureTask<List<LogRecord>> reading =
-        new FutureTask<>(
-            () -> {
-              assertThatThrownBy(() -> append(begin(ID)))
-                  .isInstanceOf(IndeterminateException.class);
-              // The read hits its lock timeout if the commit takes more than three seconds.
-              return await()
-                  .ignoreExceptionsInstanceOf(LogUnavailableException.class)
-                  .until(() -> log.read(ID), history -> true);
-            });
+        new FutureTask<>(() -> {
+          assertThatThrownBy(() -> append(begin(ID))).isInstanceOf(IndeterminateException.class);
+          // The read hits its lock timeout if the commit takes more than three seconds.
+          return await()
+              .ignoreExceptionsInstanceOf(LogUnavailableException.class)
+              .until(() -> log.read(ID), history -> true);
+        });
     CompletableFuture<Void> isCommitting = new CompletableFuture<>();
     RoundTripProxy.Delayed unanswered = network.delayNextRequest(0, isCommitting::join);
     try (CommitGate gate = new CommitGate(prefix)) {

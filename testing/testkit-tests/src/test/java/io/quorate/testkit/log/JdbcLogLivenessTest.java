@@ -69,14 +69,13 @@ final class JdbcLogLivenessTest {
   /** Starts work that hangs before it commits a writing transaction, and waits until it hangs. */
   private void freezeDuring(JdbcTransactionLog log, Callable<?> work) throws InterruptedException {
     home.faults(log)
-        .onCommit(
-            (connection, commit) -> {
-              if (number(connection, "select count(txid_current_if_assigned())") > 0) {
-                silent.countDown();
-                testIsOver.join();
-              }
-              commit.run();
-            });
+        .onCommit((connection, commit) -> {
+          if (number(connection, "select count(txid_current_if_assigned())") > 0) {
+            silent.countDown();
+            testIsOver.join();
+          }
+          commit.run();
+        });
     Thread.startVirtualThread(new FutureTask<>(work));
     silent.await();
   }
@@ -112,19 +111,17 @@ final class JdbcLogLivenessTest {
   void a_holder_that_freezes_before_it_sends_an_append_is_replaced_and_fenced() throws Exception {
     Epoch epoch = first.acquire("first", LEASE);
     home.faults(first)
-        .onStatement(
-            (connection, sql) -> {
-              if (sql.contains("insert")) {
-                silent.countDown();
-                testIsOver.join();
-              }
-            });
+        .onStatement((connection, sql) -> {
+          if (sql.contains("insert")) {
+            silent.countDown();
+            testIsOver.join();
+          }
+        });
     FutureTask<?> append =
-        new FutureTask<>(
-            () -> {
-              first.append(epoch, List.of(begin(tx("t"))));
-              return null;
-            });
+        new FutureTask<>(() -> {
+          first.append(epoch, List.of(begin(tx("t"))));
+          return null;
+        });
     Thread.startVirtualThread(append);
     silent.await();
 
@@ -151,10 +148,8 @@ final class JdbcLogLivenessTest {
       number(branch, "select length(set_config(name, '50ms', true))" + idleTimeout);
       try (Connection observer = home.connection()) {
         await()
-            .until(
-                () ->
-                    number(observer, "select count(*) from pg_stat_activity where pid = " + pid)
-                        == 0);
+            .until(() ->
+                number(observer, "select count(*) from pg_stat_activity where pid = " + pid) == 0);
       }
 
       assertThatThrownBy(branch::commit).isInstanceOf(SQLException.class);

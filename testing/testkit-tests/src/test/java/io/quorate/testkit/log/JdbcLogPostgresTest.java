@@ -81,12 +81,11 @@ final class JdbcLogPostgresTest {
       AtomicInteger commits = new AtomicInteger();
       CompletableFuture<Void> allQueued = new CompletableFuture<>();
       home.faults(log)
-          .onCommit(
-              (connection, commit) -> {
-                commits.incrementAndGet();
-                allQueued.join();
-                commit.run();
-              });
+          .onCommit((connection, commit) -> {
+            commits.incrementAndGet();
+            allQueued.join();
+            commit.run();
+          });
       List<Future<?>> appends = new ArrayList<>();
 
       try {
@@ -155,20 +154,18 @@ final class JdbcLogPostgresTest {
       Epoch epoch = log.acquire("node-1", LEASE);
       Thread caller = Thread.currentThread();
       home.faults(log)
-          .onStatement(
-              (connection, sql) -> {
-                if (caller.equals(Thread.currentThread())) {
-                  caller.interrupt();
-                }
-              });
+          .onStatement((connection, sql) -> {
+            if (caller.equals(Thread.currentThread())) {
+              caller.interrupt();
+            }
+          });
 
       AtomicInteger appends = new AtomicInteger();
       await("an append that finds the writer idle")
-          .until(
-              () -> {
-                log.append(epoch, List.of(begin(tx("t" + appends.incrementAndGet()))));
-                return Thread.interrupted();
-              });
+          .until(() -> {
+            log.append(epoch, List.of(begin(tx("t" + appends.incrementAndGet()))));
+            return Thread.interrupted();
+          });
 
       assertThat(log.read(tx("t" + appends.get()))).hasSize(1);
     }

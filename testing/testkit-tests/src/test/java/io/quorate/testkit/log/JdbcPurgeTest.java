@@ -70,13 +70,12 @@ final class JdbcPurgeTest {
       AtomicLong largest = new AtomicLong();
       AtomicLong batches = new AtomicLong();
       home.faults(log)
-          .onCommit(
-              (connection, commit) -> {
-                long gone = rows(home, "head") - rows(connection, home, "head");
-                largest.accumulateAndGet(gone, Math::max);
-                batches.addAndGet(gone > 0 ? 1 : 0);
-                commit.run();
-              });
+          .onCommit((connection, commit) -> {
+            long gone = rows(home, "head") - rows(connection, home, "head");
+            largest.accumulateAndGet(gone, Math::max);
+            batches.addAndGet(gone > 0 ? 1 : 0);
+            commit.run();
+          });
       Epoch epoch = log.acquire("node-1", LEASE);
       await().pollInterval(PROBE_INTERVAL).until(() -> rows(home, "head") == 0);
       assertThat(rows(home, "log")).isZero();
@@ -111,22 +110,20 @@ final class JdbcPurgeTest {
       log.append(epoch, List.of(begin(again), end(again, 1)));
       home.advance(RETENTION.multipliedBy(2));
       FutureTask<Void> overtaking =
-          new FutureTask<>(
-              () -> {
-                log.purge(10);
-                log.append(epoch, List.of(begin(again)));
-                return null;
-              });
+          new FutureTask<>(() -> {
+            log.purge(10);
+            log.append(epoch, List.of(begin(again)));
+            return null;
+          });
       home.faults(slow)
-          .onStatement(
-              (connection, sql) -> {
-                if (sql.matches("delete from \\S*tx_log .*")) {
-                  Thread.ofVirtual().start(overtaking);
-                  await().until(() -> overtaking.isDone() || lockWaiters(home) > 0);
-                } else if (sql.matches("delete from \\S*tx_head .*")) {
-                  assertThat(log.read(again)).as("a reader sees all or nothing").hasSize(2);
-                }
-              });
+          .onStatement((connection, sql) -> {
+            if (sql.matches("delete from \\S*tx_log .*")) {
+              Thread.ofVirtual().start(overtaking);
+              await().until(() -> overtaking.isDone() || lockWaiters(home) > 0);
+            } else if (sql.matches("delete from \\S*tx_head .*")) {
+              assertThat(log.read(again)).as("a reader sees all or nothing").hasSize(2);
+            }
+          });
       assertThat(slow.purge(10)).isEqualTo(1);
       overtaking.get(60, SECONDS);
       assertThat(log.read(again)).containsExactly(begin(again));

@@ -116,11 +116,10 @@ final class StalledStandbyTest {
       log.append(epoch, List.of(begin(tx("first"))));
       stall();
       Future<?> append =
-          start(
-              () -> {
-                log.append(epoch, List.of(begin(tx("second"))));
-                return true;
-              });
+          start(() -> {
+            log.append(epoch, List.of(begin(tx("second"))));
+            return true;
+          });
 
       assertThat(endWait(append, signal)).as("the batch waits").isTrue();
       assertThat(isWaiting(append)).as("the revocation waits").isTrue();
@@ -226,11 +225,10 @@ final class StalledStandbyTest {
         standby.start(saga, tx("order"), "lamp");
         stall();
         Future<?> signal =
-            start(
-                () -> {
-                  standby.signal(tx("order"), approval, "yes");
-                  return true;
-                });
+            start(() -> {
+              standby.signal(tx("order"), approval, "yes");
+              return true;
+            });
 
         for (int i = 0; i < 3; i++) {
           assertThat(endWait(signal, CANCEL)).as("commit %d waits", i).isTrue();
@@ -256,13 +254,11 @@ final class StalledStandbyTest {
         var coordinator = TwoPhaseCoordinator.open(log, "bank", stalled, healthy)) {
       stall();
       Future<Outcome<byte[]>> transfer =
-          start(
-              () ->
-                  coordinator.run(
-                      tx -> {
-                        run(tx.connection(healthy), "create table effect (n int)");
-                        return run(tx.connection(stalled), write);
-                      }));
+          start(() ->
+              coordinator.run(tx -> {
+                run(tx.connection(healthy), "create table effect (n int)");
+                return run(tx.connection(stalled), write);
+              }));
       assertThat(endWait(transfer, CANCEL)).isTrue();
 
       resume();

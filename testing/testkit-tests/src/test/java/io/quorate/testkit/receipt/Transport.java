@@ -92,16 +92,15 @@ enum Transport {
         ServerServiceDefinition.builder("test.Bank")
             .addMethod(
                 method,
-                ServerCalls.asyncUnaryCall(
-                    (request, response) -> {
-                      try {
-                        response.onNext(
-                            TxGrpc.resultOf(participant.apply(TxGrpc.current().orElseThrow())));
-                        response.onCompleted();
-                      } catch (StatusRuntimeException verdict) {
-                        response.onError(verdict);
-                      }
-                    }))
+                ServerCalls.asyncUnaryCall((request, response) -> {
+                  try {
+                    response.onNext(
+                        TxGrpc.resultOf(participant.apply(TxGrpc.current().orElseThrow())));
+                    response.onCompleted();
+                  } catch (StatusRuntimeException verdict) {
+                    response.onError(verdict);
+                  }
+                }))
             .build();
     Server server =
         NettyServerBuilder.forAddress(address)

@@ -58,15 +58,14 @@ final class SeedsTest {
   @Test
   void a_failing_list_of_events_is_shrunk() {
     AssertionError failure =
-        failureOf(
-            () ->
-                Seeds.checkEvents(
-                    50,
-                    random -> random.shuffled(numbers(200)),
-                    events ->
-                        assertThat(events.contains(17) && events.contains(42))
-                            .as("17 and 42")
-                            .isFalse()));
+        failureOf(() ->
+            Seeds.checkEvents(
+                50,
+                random -> random.shuffled(numbers(200)),
+                events ->
+                    assertThat(events.contains(17) && events.contains(42))
+                        .as("17 and 42")
+                        .isFalse()));
     assertThat(failure.getMessage()).contains("seed 1:", "2 of 200 events are needed:");
     assertThat(messageOf(failure).lines().map(String::strip)).contains("17", "42");
   }

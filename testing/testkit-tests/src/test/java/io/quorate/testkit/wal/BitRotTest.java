@@ -166,11 +166,10 @@ class BitRotTest {
         catchThrowableOfType(WalCorruptException.class, world::replayed);
     assertThat(corruption.lost())
         .singleElement()
-        .satisfies(
-            range -> {
-              assertThat(range.start()).isEqualTo(victim.start());
-              assertThat(range.end()).isEqualTo(victim.end());
-            });
+        .satisfies(range -> {
+          assertThat(range.start()).isEqualTo(victim.start());
+          assertThat(range.end()).isEqualTo(victim.end());
+        });
     long[] count = {0};
     world.log().replay(corruption.lost().getFirst().end(), each -> ++count[0] > 0);
     assertThat(count[0]).isEqualTo(world.appended.size() - 3);
@@ -188,11 +187,10 @@ class BitRotTest {
     world.disk.plan(FaultPlan.at(Operation.Kind.FORCE, forces, new Fault.Lie()));
     world.appendDurably(1400);
     world.append(1400, true);
-    world.disk.plan(
-        op -> {
-          boolean write = op.kind() == Operation.Kind.WRITE;
-          return write ? new Fault.PowerLoss(op.bytes()) : Fault.NONE;
-        });
+    world.disk.plan(op -> {
+      boolean write = op.kind() == Operation.Kind.WRITE;
+      return write ? new Fault.PowerLoss(op.bytes()) : Fault.NONE;
+    });
     assertThat(WalWorld.survives(() -> world.await(world.appended.getLast().end()))).isFalse();
     int[] corrupt = {0};
     Choices.exhaustively(

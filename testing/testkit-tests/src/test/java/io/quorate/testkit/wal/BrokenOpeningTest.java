@@ -107,18 +107,17 @@ class BrokenOpeningTest {
       IllegalStateException refusal = new IllegalStateException("rejected by the validator");
       List<Long> seen = new ArrayList<>();
       WalRuntime runtime = threads ? WalRuntime.threads() : WalRuntime.inline(() -> 0, 5);
-      assertThatThrownBy(
-              () ->
-                  WriteAheadLog.open(
-                      world.disk,
-                      WalWorld.SMALL,
-                      runtime,
-                      found -> {
-                        assertThat(found.isEmpty()).isFalse();
-                        assertThat(found.recovery().tornBytes()).isPositive();
-                        found.replay(each -> seen.add(each.word0()));
-                        throw refusal;
-                      }))
+      assertThatThrownBy(() ->
+              WriteAheadLog.open(
+                  world.disk,
+                  WalWorld.SMALL,
+                  runtime,
+                  found -> {
+                    assertThat(found.isEmpty()).isFalse();
+                    assertThat(found.recovery().tornBytes()).isPositive();
+                    found.replay(each -> seen.add(each.word0()));
+                    throw refusal;
+                  }))
           .isSameAs(refusal);
       assertThat(seen).containsExactly(1L);
       assertThat(world.disk.changes()).isEqualTo(changes);

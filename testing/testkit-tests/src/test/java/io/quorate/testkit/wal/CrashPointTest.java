@@ -26,11 +26,10 @@ class CrashPointTest {
     steps.add(world::open);
     steps.add(() -> world.appendDurably(150));
     for (int i = 0; i < 4; i++) {
-      steps.add(
-          () -> {
-            world.append(1000, false);
-            world.await(world.appendAll(true, 700, 10, 900));
-          });
+      steps.add(() -> {
+        world.append(1000, false);
+        world.await(world.appendAll(true, 700, 10, 900));
+      });
       steps.add(() -> world.append(2500, false));
     }
     steps.add(world::idle);

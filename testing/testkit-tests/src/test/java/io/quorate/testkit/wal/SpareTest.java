@@ -42,11 +42,8 @@ class SpareTest {
   private static WalWorld failingOnce(Set<Kind> kinds) {
     WalWorld world = WalWorld.opened();
     Set<Kind> left = EnumSet.copyOf(kinds);
-    world.disk.plan(
-        op ->
-            op.file().equals(UNFINISHED) && left.remove(op.kind())
-                ? new Fault.Fail(0)
-                : Fault.NONE);
+    world.disk.plan(op ->
+        op.file().equals(UNFINISHED) && left.remove(op.kind()) ? new Fault.Fail(0) : Fault.NONE);
     return world;
   }
 
@@ -86,18 +83,14 @@ class SpareTest {
   private static SimDisk outOfMemoryAt(Kind kind, AtomicInteger injections) {
     SimDisk disk = new SimDisk();
     AtomicInteger created = new AtomicInteger();
-    disk.plan(
-        op -> {
-          boolean spare = op.file().equals(UNFINISHED);
-          created.addAndGet(spare && op.kind() == Kind.CREATE ? 1 : 0);
-          if (spare
-              && created.get() == 2
-              && op.kind() == kind
-              && injections.getAndIncrement() == 0) {
-            throw new OutOfMemoryError("injected");
-          }
-          return Fault.NONE;
-        });
+    disk.plan(op -> {
+      boolean spare = op.file().equals(UNFINISHED);
+      created.addAndGet(spare && op.kind() == Kind.CREATE ? 1 : 0);
+      if (spare && created.get() == 2 && op.kind() == kind && injections.getAndIncrement() == 0) {
+        throw new OutOfMemoryError("injected");
+      }
+      return Fault.NONE;
+    });
     return disk;
   }
 

@@ -86,15 +86,14 @@ class StalledDiskTest {
     AtomicInteger forces = new AtomicInteger();
     try (WriteAheadLog log = WriteAheadLog.open(disk, config, WalRuntime.threads());
         Release release = () -> released.forEach(CountDownLatch::countDown)) {
-      disk.plan(
-          op -> {
-            if (!isForce(op) || forces.get() >= 2) {
-              return Fault.NONE;
-            }
-            int nth = forces.getAndIncrement();
-            reached.get(nth).countDown();
-            return new Fault.Stall(released.get(nth));
-          });
+      disk.plan(op -> {
+        if (!isForce(op) || forces.get() >= 2) {
+          return Fault.NONE;
+        }
+        int nth = forces.getAndIncrement();
+        reached.get(nth).countDown();
+        return new Fault.Stall(released.get(nth));
+      });
       long first = log.append(1, 0, 1, 0, new byte[100], true);
       reached.get(0).await();
       long second = log.append(1, 0, 2, 0, new byte[100], true);
@@ -111,14 +110,13 @@ class StalledDiskTest {
     CountDownLatch forcing = new CountDownLatch(1);
     try (WriteAheadLog log = WriteAheadLog.open(disk, config, WalRuntime.threads());
         Release release = stall::countDown) {
-      disk.plan(
-          op -> {
-            if (!isForce(op)) {
-              return Fault.NONE;
-            }
-            forcing.countDown();
-            return new Fault.Stall(stall);
-          });
+      disk.plan(op -> {
+        if (!isForce(op)) {
+          return Fault.NONE;
+        }
+        forcing.countDown();
+        return new Fault.Stall(stall);
+      });
       long last = log.append(1, 0, 0, 0, new byte[10], true);
       forcing.await();
       for (int i = 1; i <= 64; i++) {
@@ -140,15 +138,14 @@ class StalledDiskTest {
         Release release = stall::countDown) {
       Thread appender =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    for (int i = 0; i < 8; i++) {
-                      positions.add(log.append(2, 0, i, 0, new byte[2900], true));
-                    }
-                    flagKept.set(Thread.currentThread().isInterrupted());
-                    log.awaitDurable(positions.getLast());
-                    flagKept.compareAndSet(true, Thread.currentThread().isInterrupted());
-                  });
+              .start(() -> {
+                for (int i = 0; i < 8; i++) {
+                  positions.add(log.append(2, 0, i, 0, new byte[2900], true));
+                }
+                flagKept.set(Thread.currentThread().isInterrupted());
+                log.awaitDurable(positions.getLast());
+                flagKept.compareAndSet(true, Thread.currentThread().isInterrupted());
+              });
       await().until(() -> isWaitingForSpace(appender));
       assertThat(positions.size()).isBetween(2, 7);
       appender.interrupt();
@@ -207,11 +204,10 @@ class StalledDiskTest {
         Release resume = stall::countDown) {
       CompletableFuture<Void> blocked =
           log.whenDurable(log.append(1, 0, 0, 0, new byte[10], true))
-              .thenRun(
-                  () -> {
-                    chained.countDown();
-                    awaitQuietly(later);
-                  });
+              .thenRun(() -> {
+                chained.countDown();
+                awaitQuietly(later);
+              });
       stall.countDown();
       chained.await();
       long next = log.append(1, 0, 1, 0, new byte[10], true);

@@ -256,14 +256,13 @@ final class WalWorld {
     for (LostRange range : recovery.lost()) {
       for (LostRange.Name name : range.named()) {
         assertThat(truth.appended)
-            .anyMatch(
-                each ->
-                    each.start() == name.start()
-                        && each.end() == name.end()
-                        && each.type() == name.type()
-                        && each.stream() == name.stream()
-                        && each.word0() == name.word0()
-                        && each.word1() == name.word1());
+            .anyMatch(each ->
+                each.start() == name.start()
+                    && each.end() == name.end()
+                    && each.type() == name.type()
+                    && each.stream() == name.stream()
+                    && each.word0() == name.word0()
+                    && each.word1() == name.word1());
       }
     }
     long end = log.append(9, 9, 9, 9, Arrays.copyOf(new byte[] {1}, 60), true);

@@ -60,16 +60,15 @@ final class RealLogHandle implements LogHandle {
   @Override
   public List<LogRecord> toWrite(List<LogRecord> records) {
     return records.stream()
-        .map(
-            record ->
-                new LogRecord(
-                    record.tx(),
-                    record.seq(),
-                    record.kind(),
-                    LogRecord.Force.FORCED,
-                    record.due(),
-                    record.locks(),
-                    record.body()))
+        .map(record ->
+            new LogRecord(
+                record.tx(),
+                record.seq(),
+                record.kind(),
+                LogRecord.Force.FORCED,
+                record.due(),
+                record.locks(),
+                record.body()))
         .toList();
   }
 

@@ -109,10 +109,9 @@ final class Run<S> {
     for (int i = 0; i < settings.inputs().size(); i++) {
       submissions.add(i);
     }
-    guard(
-        () -> {
-          while (!isPruned && !hasFailed() && runNextEvent()) {}
-        });
+    guard(() -> {
+      while (!isPruned && !hasFailed() && runNextEvent()) {}
+    });
     if (failure instanceof RuntimeException exception) {
       throw exception;
     }

@@ -52,15 +52,14 @@ public interface Choices {
                 .formatted(runsMax));
       }
       int[] position = {0};
-      body.accept(
-          options -> {
-            int at = position[0]++;
-            if (at == picks.size()) {
-              picks.add(0);
-              limits.add(options);
-            }
-            return picks.get(at);
-          });
+      body.accept(options -> {
+        int at = position[0]++;
+        if (at == picks.size()) {
+          picks.add(0);
+          limits.add(options);
+        }
+        return picks.get(at);
+      });
       int last = picks.size() - 1;
       while (last >= 0 && picks.get(last) + 1 == limits.get(last)) {
         picks.removeLast();

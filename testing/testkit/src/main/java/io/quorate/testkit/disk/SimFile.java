@@ -69,13 +69,12 @@ final class SimFile {
     if (durable.length != size) {
       durable = Arrays.copyOf(durable, size);
     }
-    dirty.forEach(
-        (sector, state) -> {
-          if (state.awaitsFsync) {
-            int from = sector * SECTOR_BYTES;
-            System.arraycopy(cached, from, durable, from, Math.min(SECTOR_BYTES, size - from));
-          }
-        });
+    dirty.forEach((sector, state) -> {
+      if (state.awaitsFsync) {
+        int from = sector * SECTOR_BYTES;
+        System.arraycopy(cached, from, durable, from, Math.min(SECTOR_BYTES, size - from));
+      }
+    });
     dirty.values().removeIf(state -> state.awaitsFsync);
   }
 
@@ -91,12 +90,11 @@ final class SimFile {
     SimFile survivor = new SimFile();
     survivor.size = size != durable.length && choices.pick(2) == 0 ? durable.length : size;
     byte[] bytes = Arrays.copyOf(durable, survivor.size);
-    dirty.forEach(
-        (sector, state) -> {
-          List<byte[]> options = distinct(sector(durable, sector), state.versions);
-          byte[] chosen = options.get(options.size() == 1 ? 0 : choices.pick(options.size()));
-          put(bytes, sector, chosen);
-        });
+    dirty.forEach((sector, state) -> {
+      List<byte[]> options = distinct(sector(durable, sector), state.versions);
+      byte[] chosen = options.get(options.size() == 1 ? 0 : choices.pick(options.size()));
+      put(bytes, sector, chosen);
+    });
     survivor.cached = bytes;
     survivor.durable = bytes.clone();
     return survivor;
@@ -108,13 +106,12 @@ final class SimFile {
     copy.cached = contents();
     copy.size = size;
     copy.durable = durable.clone();
-    dirty.forEach(
-        (sector, state) -> {
-          DirtySector same = new DirtySector();
-          same.versions.addAll(state.versions);
-          same.awaitsFsync = state.awaitsFsync;
-          copy.dirty.put(sector, same);
-        });
+    dirty.forEach((sector, state) -> {
+      DirtySector same = new DirtySector();
+      same.versions.addAll(state.versions);
+      same.awaitsFsync = state.awaitsFsync;
+      copy.dirty.put(sector, same);
+    });
     return copy;
   }
 

@@ -56,10 +56,8 @@ final class Excerpts {
   List<Operation> beginnings(List<Operation> operations) {
     List<Operation> writes = operations.stream().filter(each -> !model.isReadOnly(each)).toList();
     return writes.stream()
-        .filter(
-            write ->
-                !write.isUnknown()
-                    && writes.stream().noneMatch(each -> model.mayDependOn(write, each)))
+        .filter(write ->
+            !write.isUnknown() && writes.stream().noneMatch(each -> model.mayDependOn(write, each)))
         .toList();
   }
 

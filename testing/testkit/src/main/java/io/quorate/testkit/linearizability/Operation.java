@@ -67,10 +67,9 @@ public record Operation(
     expected = Values.canonical("expect", expected);
     result = Values.canonical("result", result);
     objection(outcome, result, startNanos, endNanos)
-        .ifPresent(
-            objection -> {
-              throw new IllegalArgumentException(objection.toString());
-            });
+        .ifPresent(objection -> {
+          throw new IllegalArgumentException(objection.toString());
+        });
   }
 
   /**

@@ -61,9 +61,8 @@ public final class Register implements Model<Register.Content> {
       case PUT -> unless(operation.expected() == null, "expect", operation.expected(), "null");
       case GET ->
           unless(operation.argument() == null, "arg", operation.argument(), "null")
-              .or(
-                  () ->
-                      unless(operation.expected() == null, "expect", operation.expected(), "null"));
+              .or(() ->
+                  unless(operation.expected() == null, "expect", operation.expected(), "null"));
       case CAS ->
           switch (operation.outcome()) {
             case OK ->

@@ -54,20 +54,19 @@ interface ThreadPromises extends LogPromises {
       for (int c = 0; c < contenders; c++) {
         byte[] mark = ("by-" + c).getBytes(US_ASCII);
         int lazyAt = c;
-        tasks.add(
-            () -> {
-              for (int seq = 0; seq < steps; seq++) {
-                start.await(60, SECONDS);
-                try {
-                  LogRecord record = body(seq == 0 ? begin(tx) : step(tx, seq), mark);
-                  log().append(epoch, List.of(seq % contenders == lazyAt ? lazy(record) : record));
-                  wins.incrementAndGet();
-                } catch (SequenceConflictException lost) {
-                  losses.incrementAndGet();
-                }
-              }
-              return null;
-            });
+        tasks.add(() -> {
+          for (int seq = 0; seq < steps; seq++) {
+            start.await(60, SECONDS);
+            try {
+              LogRecord record = body(seq == 0 ? begin(tx) : step(tx, seq), mark);
+              log().append(epoch, List.of(seq % contenders == lazyAt ? lazy(record) : record));
+              wins.incrementAndGet();
+            } catch (SequenceConflictException lost) {
+              losses.incrementAndGet();
+            }
+          }
+          return null;
+        });
       }
     }
     onVirtualThreads(tasks);
@@ -91,16 +90,15 @@ interface ThreadPromises extends LogPromises {
       List<Callable<Void>> tasks = new ArrayList<>();
       for (int t = 0; t < competitors; t++) {
         TxId tx = tx("taker-" + round + "-" + t);
-        tasks.add(
-            () -> {
-              try {
-                log().append(epoch, List.of(locking(begin(tx), lock, "own-" + tx)));
-                winners.add(tx);
-              } catch (LockHeldException refused) {
-                holders.add(refused.holder());
-              }
-              return null;
-            });
+        tasks.add(() -> {
+          try {
+            log().append(epoch, List.of(locking(begin(tx), lock, "own-" + tx)));
+            winners.add(tx);
+          } catch (LockHeldException refused) {
+            holders.add(refused.holder());
+          }
+          return null;
+        });
       }
       onVirtualThreads(tasks);
       assertThat(winners).hasSize(1);
@@ -117,21 +115,19 @@ interface ThreadPromises extends LogPromises {
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int thread = 0; thread < threads; thread++) {
       int mine = thread;
-      tasks.add(
-          () -> {
-            for (int i = 0; i < transactionsPerThread; i++) {
-              TxId tx = tx("many-" + mine + "-" + i);
-              log().append(epoch, List.of(withUniqueBody(begin(tx))));
-              log()
-                  .append(
-                      epoch,
-                      List.of(
-                          lazy(withUniqueBody(step(tx, 1))), lazy(withUniqueBody(step(tx, 2)))));
-              log().append(epoch, List.of(withUniqueBody(step(tx, 3))));
-              log().append(epoch, List.of(lazy(withUniqueBody(end(tx, 4)))));
-            }
-            return null;
-          });
+      tasks.add(() -> {
+        for (int i = 0; i < transactionsPerThread; i++) {
+          TxId tx = tx("many-" + mine + "-" + i);
+          log().append(epoch, List.of(withUniqueBody(begin(tx))));
+          log()
+              .append(
+                  epoch,
+                  List.of(lazy(withUniqueBody(step(tx, 1))), lazy(withUniqueBody(step(tx, 2)))));
+          log().append(epoch, List.of(withUniqueBody(step(tx, 3))));
+          log().append(epoch, List.of(lazy(withUniqueBody(end(tx, 4)))));
+        }
+        return null;
+      });
     }
     onVirtualThreads(tasks);
     crashAndReopen();
@@ -232,20 +228,19 @@ interface ThreadPromises extends LogPromises {
       List<Throwable> failures = new ArrayList<>();
       AtomicInteger interruptsPreserved = new AtomicInteger();
       Thread appender =
-          kind.unstarted(
-              () -> {
-                try {
-                  for (LogRecord next : beginAndSteps(tx, 50)) {
-                    Thread.currentThread().interrupt();
-                    log().append(epoch, List.of(next.seq() % 3 == 2 ? lazy(next) : next));
-                    if (Thread.interrupted()) {
-                      interruptsPreserved.incrementAndGet();
-                    }
-                  }
-                } catch (TransactionLogException | RuntimeException | Error e) {
-                  failures.add(e);
+          kind.unstarted(() -> {
+            try {
+              for (LogRecord next : beginAndSteps(tx, 50)) {
+                Thread.currentThread().interrupt();
+                log().append(epoch, List.of(next.seq() % 3 == 2 ? lazy(next) : next));
+                if (Thread.interrupted()) {
+                  interruptsPreserved.incrementAndGet();
                 }
-              });
+              }
+            } catch (TransactionLogException | RuntimeException | Error e) {
+              failures.add(e);
+            }
+          });
       appender.start();
       while (!appender.join(java.time.Duration.ofMillis(1))) {
         appender.interrupt();

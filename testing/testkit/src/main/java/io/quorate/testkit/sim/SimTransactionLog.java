@@ -156,11 +156,10 @@ public final class SimTransactionLog implements TransactionLog {
 
   @Override
   public void release(Epoch epoch) {
-    locked(
-        () -> {
-          disk.release(epoch);
-          return epoch;
-        });
+    locked(() -> {
+      disk.release(epoch);
+      return epoch;
+    });
   }
 
   @Override
@@ -278,23 +277,21 @@ public final class SimTransactionLog implements TransactionLog {
   @Override
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
     Require.atLeast("limit", limit, 1);
-    return flushAndRead(
-        () ->
-            disk.heads(false).stream()
-                .filter(head -> statuses.contains(head.status()))
-                .filter(head -> after == null || head.tx().compareTo(after) > 0)
-                .sorted(Comparator.comparing(TxHead::tx))
-                .limit(limit)
-                .toList());
+    return flushAndRead(() ->
+        disk.heads(false).stream()
+            .filter(head -> statuses.contains(head.status()))
+            .filter(head -> after == null || head.tx().compareTo(after) > 0)
+            .sorted(Comparator.comparing(TxHead::tx))
+            .limit(limit)
+            .toList());
   }
 
   @Override
   public Instant now() {
-    return locked(
-        () -> {
-          requireOpen();
-          return disk.time(clock.instant());
-        });
+    return locked(() -> {
+      requireOpen();
+      return disk.time(clock.instant());
+    });
   }
 
   @Override
@@ -323,12 +320,11 @@ public final class SimTransactionLog implements TransactionLog {
    * durable data.
    */
   private <T> T flushAndRead(Query<T> query) {
-    return locked(
-        () -> {
-          requireOpen();
-          disk.persist(disk.pending(this));
-          return query.query();
-        });
+    return locked(() -> {
+      requireOpen();
+      disk.persist(disk.pending(this));
+      return query.query();
+    });
   }
 
   private void requireOpen() {

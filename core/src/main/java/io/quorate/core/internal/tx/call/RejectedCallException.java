@@ -36,10 +36,8 @@ public sealed class RejectedCallException extends SQLException permits Unfinishe
    */
   public static Verdict.Unknown verdictOr(Verdict.Unknown ordinary, Throwable thrown) {
     return new Ending.Threw(thrown, false)
-        .find(
-            each ->
-                each instanceof RejectedCallException call
-                    && !Failure.of(call.reason).allowsRetry())
+        .find(each ->
+            each instanceof RejectedCallException call && !Failure.of(call.reason).allowsRetry())
         .map(rejected -> ((RejectedCallException) rejected).verdict())
         .orElse(ordinary);
   }

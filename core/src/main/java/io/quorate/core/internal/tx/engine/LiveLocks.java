@@ -156,9 +156,8 @@ final class LiveLocks<S> {
   private void request(String lock) throws TransactionLogException, UnreadableHistoryException {
     try {
       if (protocol != null && awaited.contains(lock)) {
-        Loggers.ignoringFailure(
-            () ->
-                Loggers.of(with.port()).debug("lock waiter woken tx={} lock={}", live.tx(), lock));
+        Loggers.ignoringFailure(() ->
+            Loggers.of(with.port()).debug("lock waiter woken tx={} lock={}", live.tx(), lock));
         live.tickFrom(protocol.withoutBackoff(live.state(), lock, live.now()));
       }
     } catch (Throwable failed) {

@@ -191,9 +191,8 @@ public final class SharedEpoch {
   /** Returns the engine of a family, unless it has stopped. */
   Optional<Engine> of(String family) {
     return members.stream()
-        .filter(
-            member ->
-                member.protocols().families().contains(family) && !member.lifecycle().isStopped())
+        .filter(member ->
+            member.protocols().families().contains(family) && !member.lifecycle().isStopped())
         .findAny();
   }
 

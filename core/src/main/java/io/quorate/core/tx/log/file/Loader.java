@@ -59,11 +59,10 @@ final class Loader {
    */
   Loader load(Source source) {
     try {
-      source.replay(
-          next -> {
-            apply(next);
-            return true;
-          });
+      source.replay(next -> {
+        apply(next);
+        return true;
+      });
     } catch (WalCorruptException corrupt) {
       throw new LogCorruptException(directory, "", "cannot read " + corrupt.lost(), corrupt);
     }
@@ -174,19 +173,18 @@ final class Loader {
 
   /** Creates an entry for each complete transaction, and drops the fragments of evicted ones. */
   private void assemble() {
-    replayed.forEach(
-        (tx, found) -> {
-          if (found.missing() < 0) {
-            entries.put(tx, found.toEntry());
-          } else if (!found.mayBeIncomplete()) {
-            throw new LogCorruptException(
-                directory,
-                "",
-                "transaction %s: record %d is missing; the transaction had %d records"
-                    .formatted(tx, found.missing(), Math.max(found.missing(), found.highest()) + 1),
-                null);
-          }
-        });
+    replayed.forEach((tx, found) -> {
+      if (found.missing() < 0) {
+        entries.put(tx, found.toEntry());
+      } else if (!found.mayBeIncomplete()) {
+        throw new LogCorruptException(
+            directory,
+            "",
+            "transaction %s: record %d is missing; the transaction had %d records"
+                .formatted(tx, found.missing(), Math.max(found.missing(), found.highest()) + 1),
+            null);
+      }
+    });
   }
 
   private void requireOneHolderForEachLock() {

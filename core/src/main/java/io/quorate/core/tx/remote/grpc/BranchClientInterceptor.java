@@ -54,13 +54,12 @@ record BranchClientInterceptor(BranchRef ref, TraceHeaders trace) implements Cli
         TxMetadata.write(ref, headers);
         trace
             .of(ref)
-            .forEach(
-                (name, value) -> {
-                  Metadata.Key<String> key = TxMetadata.key(name);
-                  if (!headers.containsKey(key)) {
-                    headers.put(key, value);
-                  }
-                });
+            .forEach((name, value) -> {
+              Metadata.Key<String> key = TxMetadata.key(name);
+              if (!headers.containsKey(key)) {
+                headers.put(key, value);
+              }
+            });
         super.start(
             new ForwardingClientCallListener.SimpleForwardingClientCallListener<>(listener) {
               @Override

@@ -80,17 +80,15 @@ class CallRunnerTest {
   void an_exception_an_error_or_a_null_result_becomes_an_unknown_verdict() throws Exception {
     assertThat(
             get(
-                start(
-                    ref -> {
-                      throw new IllegalStateException("broken");
-                    })))
+                start(ref -> {
+                  throw new IllegalStateException("broken");
+                })))
         .isEqualTo(new Verdict.Unknown("java.lang.IllegalStateException: broken"));
     assertThat(
             get(
-                start(
-                    ref -> {
-                      throw new StackOverflowError();
-                    })))
+                start(ref -> {
+                  throw new StackOverflowError();
+                })))
         .isInstanceOf(Verdict.Unknown.class);
     assertThat(get(start(CallRunnerTest::returnNull))).isInstanceOf(Verdict.Unknown.class);
     assertNothingLeaked();
@@ -123,12 +121,11 @@ class CallRunnerTest {
   void a_call_that_times_out_is_interrupted_and_yields_one_verdict() throws Exception {
     CountDownLatch callStarted = new CountDownLatch(1);
     CompletableFuture<Verdict> result =
-        start(
-            ref -> {
-              callStarted.countDown();
-              await(new CountDownLatch(1));
-              return Relay.ok();
-            });
+        start(ref -> {
+          callStarted.countDown();
+          await(new CountDownLatch(1));
+          return Relay.ok();
+        });
     await(callStarted);
     timers.advance(TIMEOUT.minusNanos(1));
     assertThat(result).isNotDone();
@@ -143,16 +140,15 @@ class CallRunnerTest {
   void a_definite_verdict_after_the_interrupt_is_accepted() throws Exception {
     CountDownLatch callStarted = new CountDownLatch(1);
     CompletableFuture<Verdict> result =
-        start(
-            ref -> {
-              callStarted.countDown();
-              try {
-                new CountDownLatch(1).await();
-              } catch (InterruptedException expected) {
-                Thread.currentThread().interrupt();
-              }
-              return new Verdict.Ok(new byte[] {7});
-            });
+        start(ref -> {
+          callStarted.countDown();
+          try {
+            new CountDownLatch(1).await();
+          } catch (InterruptedException expected) {
+            Thread.currentThread().interrupt();
+          }
+          return new Verdict.Ok(new byte[] {7});
+        });
     await(callStarted);
     timers.advance(TIMEOUT);
     assertThat(get(result)).isInstanceOf(Verdict.Ok.class);
@@ -165,21 +161,20 @@ class CallRunnerTest {
     CountDownLatch go = new CountDownLatch(1);
     CountDownLatch ended = new CountDownLatch(1);
     CompletableFuture<Verdict> result =
-        start(
-            ref -> {
-              callStarted.countDown();
-              boolean released = false;
-              while (!released) {
-                try {
-                  go.await();
-                  released = true;
-                } catch (InterruptedException ignored) {
-                  released = false;
-                }
-              }
-              ended.countDown();
-              return Relay.ok();
-            });
+        start(ref -> {
+          callStarted.countDown();
+          boolean released = false;
+          while (!released) {
+            try {
+              go.await();
+              released = true;
+            } catch (InterruptedException ignored) {
+              released = false;
+            }
+          }
+          ended.countDown();
+          return Relay.ok();
+        });
     await(callStarted);
     timers.advance(TIMEOUT);
     assertThat(result).isNotDone();
@@ -195,22 +190,20 @@ class CallRunnerTest {
   void stopping_interrupts_calls_in_flight_and_rejects_new_ones() throws Exception {
     CountDownLatch callStarted = new CountDownLatch(1);
     CompletableFuture<Verdict> result =
-        start(
-            ref -> {
-              callStarted.countDown();
-              await(new CountDownLatch(1));
-              return Relay.ok();
-            });
+        start(ref -> {
+          callStarted.countDown();
+          await(new CountDownLatch(1));
+          return Relay.ok();
+        });
     await(callStarted);
     runner.stop();
     assertThat(get(result)).isEqualTo(new Verdict.Unknown("the coordinator stopped"));
     AtomicBoolean called = new AtomicBoolean();
     CompletableFuture<Verdict> never =
-        start(
-            ref -> {
-              called.set(true);
-              return Relay.ok();
-            });
+        start(ref -> {
+          called.set(true);
+          return Relay.ok();
+        });
     timers.close();
     runner.awaitNone(Duration.ofSeconds(Rig.TIMEOUT_SECONDS));
     assertThat(never).isNotDone();

@@ -73,15 +73,14 @@ class GrpcParticipantTest {
   }
 
   private void respondWith(java.util.function.Function<byte[], byte[]> work) {
-    service.set(
-        (request, response) -> {
-          try {
-            response.onNext(work.apply(request));
-            response.onCompleted();
-          } catch (StatusRuntimeException status) {
-            response.onError(status);
-          }
-        });
+    service.set((request, response) -> {
+      try {
+        response.onNext(work.apply(request));
+        response.onCompleted();
+      } catch (StatusRuntimeException status) {
+        response.onError(status);
+      }
+    });
   }
 
   private Verdict call() {
@@ -96,11 +95,10 @@ class GrpcParticipantTest {
   @Test
   void the_service_sees_the_branch_and_its_response_becomes_ok() {
     AtomicReference<Optional<BranchRef>> seen = new AtomicReference<>();
-    respondWith(
-        request -> {
-          seen.set(TxGrpc.current());
-          return request;
-        });
+    respondWith(request -> {
+      seen.set(TxGrpc.current());
+      return request;
+    });
     assertThat(call())
         .asInstanceOf(type(Verdict.Ok.class))
         .satisfies(ok -> assertThat(ok.result()).asString().isEqualTo("payload"));
@@ -111,21 +109,19 @@ class GrpcParticipantTest {
   @Test
   void a_call_outside_of_a_transaction_passes_without_a_branch() {
     AtomicReference<Optional<BranchRef>> seen = new AtomicReference<>();
-    respondWith(
-        request -> {
-          seen.set(TxGrpc.current());
-          return request;
-        });
+    respondWith(request -> {
+      seen.set(TxGrpc.current());
+      return request;
+    });
     bytes.stub().send(new byte[0]);
     assertThat(seen.get()).isEmpty();
   }
 
   @Test
   void malformed_headers_are_an_invalid_argument_and_never_reach_the_service() {
-    respondWith(
-        request -> {
-          throw new AssertionError("reached");
-        });
+    respondWith(request -> {
+      throw new AssertionError("reached");
+    });
     for (String header : List.of("tx-id", "tx-branch", "tx-started")) {
       Metadata headers = new Metadata();
       headers.put(TxMetadata.key(header), "x");
@@ -166,10 +162,9 @@ class GrpcParticipantTest {
     assertThat(call()).isEqualTo(new Verdict.Unknown("UNKNOWN: lost the database"));
     respondWith(request -> TxGrpc.resultOf(new Verdict.Ok(new byte[] {1})));
     assertThat(call()).isInstanceOf(Verdict.Ok.class);
-    respondWith(
-        request -> {
-          throw TxGrpc.refusal("");
-        });
+    respondWith(request -> {
+      throw TxGrpc.refusal("");
+    });
     assertThat(call()).isEqualTo(new Verdict.No("FAILED_PRECONDITION without a reason"));
     assertThatIllegalArgumentException().isThrownBy(() -> TxGrpc.ongoing(Duration.ofNanos(-1)));
   }
@@ -177,22 +172,20 @@ class GrpcParticipantTest {
   @ParameterizedTest
   @EnumSource(value = Status.Code.class, names = "OK", mode = EnumSource.Mode.EXCLUDE)
   void a_status_code_without_a_trailer_is_unknown(Status.Code code) {
-    respondWith(
-        request -> {
-          throw code.toStatus().withDescription("by somebody").asRuntimeException();
-        });
+    respondWith(request -> {
+      throw code.toStatus().withDescription("by somebody").asRuntimeException();
+    });
     assertThat(call()).isEqualTo(new Verdict.Unknown(code + ": by somebody"));
   }
 
   @ParameterizedTest
   @EnumSource(value = Status.Code.class, names = "OK", mode = EnumSource.Mode.EXCLUDE)
   void trailers_count_only_with_failed_precondition_or_aborted(Status.Code code) {
-    respondWith(
-        request -> {
-          Metadata trailers = new Metadata();
-          trailers.put(TxMetadata.REFUSED, "true");
-          throw code.toStatus().withDescription("no").asRuntimeException(trailers);
-        });
+    respondWith(request -> {
+      Metadata trailers = new Metadata();
+      trailers.put(TxMetadata.REFUSED, "true");
+      throw code.toStatus().withDescription("no").asRuntimeException(trailers);
+    });
     boolean believed = code == Status.Code.FAILED_PRECONDITION || code == Status.Code.ABORTED;
     assertThat(call())
         .isEqualTo(believed ? new Verdict.No("no") : new Verdict.Unknown(code + ": no"));
@@ -200,29 +193,26 @@ class GrpcParticipantTest {
 
   @Test
   void conflicting_trailers_are_unknown_and_an_invalid_delay_uses_the_default() {
-    respondWith(
-        request -> {
-          Metadata trailers = new Metadata();
-          trailers.put(TxMetadata.REFUSED, "true");
-          trailers.put(TxMetadata.ONGOING, "5");
-          throw Status.ABORTED.asRuntimeException(trailers);
-        });
+    respondWith(request -> {
+      Metadata trailers = new Metadata();
+      trailers.put(TxMetadata.REFUSED, "true");
+      trailers.put(TxMetadata.ONGOING, "5");
+      throw Status.ABORTED.asRuntimeException(trailers);
+    });
     assertThat(call()).isEqualTo(new Verdict.Unknown("ABORTED"));
-    respondWith(
-        request -> {
-          Metadata trailers = new Metadata();
-          trailers.put(TxMetadata.ONGOING, "soon");
-          throw Status.ABORTED.asRuntimeException(trailers);
-        });
+    respondWith(request -> {
+      Metadata trailers = new Metadata();
+      trailers.put(TxMetadata.ONGOING, "soon");
+      throw Status.ABORTED.asRuntimeException(trailers);
+    });
     assertThat(call()).isEqualTo(new Verdict.Ongoing(Duration.ofSeconds(1)));
   }
 
   @Test
   void an_exception_in_the_service_is_unknown() {
-    service.set(
-        (request, response) -> {
-          throw new IllegalStateException("bug");
-        });
+    service.set((request, response) -> {
+      throw new IllegalStateException("bug");
+    });
     assertThat(call()).isInstanceOf(Verdict.Unknown.class);
   }
 
@@ -263,11 +253,10 @@ class GrpcParticipantTest {
   void the_timeout_is_the_deadline_on_both_sides() throws Exception {
     BlockingQueue<Long> left = new LinkedBlockingQueue<>();
     CountDownLatch cancelled = new CountDownLatch(1);
-    service.set(
-        (request, response) -> {
-          left.add(Context.current().getDeadline().timeRemaining(TimeUnit.MILLISECONDS));
-          Context.current().addListener(context -> cancelled.countDown(), Runnable::run);
-        });
+    service.set((request, response) -> {
+      left.add(Context.current().getDeadline().timeRemaining(TimeUnit.MILLISECONDS));
+      Context.current().addListener(context -> cancelled.countDown(), Runnable::run);
+    });
     FutureTask<Verdict> call = new FutureTask<>(this::call);
     Thread caller = Thread.ofVirtual().start(call);
     assertThat(left.poll(60, TimeUnit.SECONDS)).isBetween(1L, TIMEOUT.toMillis());

@@ -247,26 +247,24 @@ class HttpParticipantTest {
   void the_timeout_covers_both_the_headers_and_the_body(String sent) throws Exception {
     CountDownLatch hungUp = new CountDownLatch(1);
     try (RawServer slow =
-            new RawServer(
-                (socket, out) -> {
-                  try {
-                    out.write(sent.getBytes(UTF_8));
-                    out.flush();
-                    assertThat(socket.getInputStream().read()).isNegative();
-                  } catch (IOException reset) {
-                    // A reset also means that the client has closed the connection.
-                  }
-                  hungUp.countDown();
-                });
+            new RawServer((socket, out) -> {
+              try {
+                out.write(sent.getBytes(UTF_8));
+                out.flush();
+                assertThat(socket.getInputStream().read()).isNegative();
+              } catch (IOException reset) {
+                // A reset also means that the client has closed the connection.
+              }
+              hungUp.countDown();
+            });
         HttpParticipant participant = withLongTimeouts(slow.uri()).build()) {
       // On a slow machine, a call may time out before the server has its request.
       await()
-          .until(
-              () -> {
-                assertThat(participant.call(Refs.ref(Phase.TRY), BODY, Duration.ofMillis(200)))
-                    .isEqualTo(new Verdict.Unknown("no full answer within PT0.2S"));
-                return !slow.requests().isEmpty();
-              });
+          .until(() -> {
+            assertThat(participant.call(Refs.ref(Phase.TRY), BODY, Duration.ofMillis(200)))
+                .isEqualTo(new Verdict.Unknown("no full answer within PT0.2S"));
+            return !slow.requests().isEmpty();
+          });
       assertThat(hungUp.await(60, TimeUnit.SECONDS)).as("the client disconnected").isTrue();
     }
   }
@@ -276,18 +274,16 @@ class HttpParticipantTest {
     byte[] megabyte = new byte[1 << 20];
     CountDownLatch hungUp = new CountDownLatch(1);
     try (RawServer endless =
-            new RawServer(
-                (socket, out) -> {
-                  out.write(
-                      "HTTP/1.1 200 OK\r\nContent-Length: 999999999999\r\n\r\n".getBytes(UTF_8));
-                  try {
-                    for (int i = 0; i < 1_000; i++) {
-                      out.write(megabyte);
-                    }
-                  } catch (IOException closed) {
-                    hungUp.countDown();
-                  }
-                });
+            new RawServer((socket, out) -> {
+              out.write("HTTP/1.1 200 OK\r\nContent-Length: 999999999999\r\n\r\n".getBytes(UTF_8));
+              try {
+                for (int i = 0; i < 1_000; i++) {
+                  out.write(megabyte);
+                }
+              } catch (IOException closed) {
+                hungUp.countDown();
+              }
+            });
         HttpParticipant participant =
             withLongTimeouts(endless.uri()).responseBytesMax(1000).build()) {
       assertThat(participant.call(Refs.ref(Phase.TRY), BODY))
@@ -311,17 +307,15 @@ class HttpParticipantTest {
   void an_interrupt_aborts_the_call_and_preserves_the_interrupt_status() throws Exception {
     CountDownLatch reading = new CountDownLatch(1);
     try (RawServer silent =
-            new RawServer(
-                (socket, out) -> {
-                  reading.countDown();
-                  socket.getInputStream().read();
-                });
+            new RawServer((socket, out) -> {
+              reading.countDown();
+              socket.getInputStream().read();
+            });
         HttpParticipant participant = withLongTimeouts(silent.uri()).build()) {
       FutureTask<Boolean> call =
-          new FutureTask<>(
-              () ->
-                  participant.call(Refs.ref(Phase.TRY), BODY) instanceof Verdict.Unknown
-                      && Thread.currentThread().isInterrupted());
+          new FutureTask<>(() ->
+              participant.call(Refs.ref(Phase.TRY), BODY) instanceof Verdict.Unknown
+                  && Thread.currentThread().isInterrupted());
       Thread caller = Thread.ofVirtual().start(call);
       assertThat(reading.await(60, TimeUnit.SECONDS)).isTrue();
       caller.interrupt();
@@ -333,11 +327,10 @@ class HttpParticipantTest {
   void closing_aborts_calls_in_flight() throws Exception {
     CountDownLatch reading = new CountDownLatch(1);
     try (RawServer silent =
-        new RawServer(
-            (socket, out) -> {
-              reading.countDown();
-              socket.getInputStream().read();
-            })) {
+        new RawServer((socket, out) -> {
+          reading.countDown();
+          socket.getInputStream().read();
+        })) {
       HttpParticipant participant = withLongTimeouts(silent.uri()).build();
       FutureTask<Verdict> call =
           new FutureTask<>(() -> participant.call(Refs.ref(Phase.TRY), BODY));

@@ -61,10 +61,9 @@ class TxHttpTest {
     server.createContext("/short", TxHttp.inquiry(id -> Optional.empty()));
     server.createContext(
         "/failing",
-        TxHttp.inquiry(
-            id -> {
-              throw new IllegalStateException("log unavailable");
-            }));
+        TxHttp.inquiry(id -> {
+          throw new IllegalStateException("log unavailable");
+        }));
     server.start();
     participant = HttpParticipantTest.withLongTimeouts(uri("/stock")).build();
   }
@@ -84,11 +83,10 @@ class TxHttpTest {
   @Test
   void branch_and_payload_arrive_as_they_were_sent_in_each_phase() {
     List<BranchRef> refs = new CopyOnWriteArrayList<>();
-    handler.set(
-        (ref, body) -> {
-          refs.add(ref);
-          return new Verdict.Ok(body);
-        });
+    handler.set((ref, body) -> {
+      refs.add(ref);
+      return new Verdict.Ok(body);
+    });
     byte[] body = {0, (byte) 0xFF, 10};
     for (Phase phase : Phase.values()) {
       assertThat(participant.call(Refs.ref(phase), body))
@@ -134,16 +132,14 @@ class TxHttpTest {
 
   @Test
   void an_exception_in_the_handler_is_unknown() {
-    handler.set(
-        (ref, body) -> {
-          throw new IOException("disk");
-        });
+    handler.set((ref, body) -> {
+      throw new IOException("disk");
+    });
     assertThat(participant.call(Refs.ref(Phase.TRY), new byte[0]))
         .isEqualTo(new Verdict.Unknown("HTTP 500: IOException: disk"));
-    handler.set(
-        (ref, body) -> {
-          throw new AssertionError("bug");
-        });
+    handler.set((ref, body) -> {
+      throw new AssertionError("bug");
+    });
     assertThat(participant.call(Refs.ref(Phase.TRY), new byte[0]))
         .isEqualTo(new Verdict.Unknown("HTTP 500: AssertionError: bug"));
   }
@@ -151,11 +147,10 @@ class TxHttpTest {
   @Test
   void the_callers_trace_is_current_in_the_handler() {
     AtomicReference<String> seen = new AtomicReference<>();
-    handler.set(
-        (ref, body) -> {
-          seen.set(Span.current().getSpanContext().getTraceId());
-          return new Verdict.Ok(body);
-        });
+    handler.set((ref, body) -> {
+      seen.set(Span.current().getSpanContext().getTraceId());
+      return new Verdict.Ok(body);
+    });
     String trace = "0123456789abcdef0123456789abcdef";
     try (HttpParticipant traced =
         HttpParticipantTest.withLongTimeouts(uri("/stock"))
@@ -170,11 +165,10 @@ class TxHttpTest {
   void a_call_delivered_twice_by_a_proxy_reaches_the_handler_twice_under_one_key()
       throws Exception {
     List<String> keys = new CopyOnWriteArrayList<>();
-    handler.set(
-        (ref, body) -> {
-          keys.add(ref.key());
-          return new Verdict.Ok("effect".getBytes(UTF_8));
-        });
+    handler.set((ref, body) -> {
+      keys.add(ref.key());
+      return new Verdict.Ok("effect".getBytes(UTF_8));
+    });
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri("/stock/try")).POST(HttpRequest.BodyPublishers.noBody());
     TxHeaders.render(Refs.ref(Phase.TRY)).forEach(request::header);
@@ -187,10 +181,9 @@ class TxHttpTest {
 
   @Test
   void an_invalid_request_never_reaches_the_handler() throws Exception {
-    handler.set(
-        (ref, body) -> {
-          throw new AssertionError("reached");
-        });
+    handler.set((ref, body) -> {
+      throw new AssertionError("reached");
+    });
     var none =
         client.send(
             HttpRequest.newBuilder(uri("/stock/try"))
@@ -217,11 +210,10 @@ class TxHttpTest {
   @Test
   void a_payload_that_is_too_long_never_reaches_the_handler() {
     AtomicReference<Integer> length = new AtomicReference<>();
-    handler.set(
-        (ref, body) -> {
-          length.set(body.length);
-          return new Verdict.Ok(body);
-        });
+    handler.set((ref, body) -> {
+      length.set(body.length);
+      return new Verdict.Ok(body);
+    });
     assertThat(participant.call(Refs.ref(Phase.TRY), new byte[1001]))
         .isEqualTo(new Verdict.Unknown("HTTP 413: payload too long (expected: <= 1000 bytes)"));
     assertThat(length).hasNullValue();
@@ -234,10 +226,9 @@ class TxHttpTest {
 
   @Test
   void a_payload_cut_short_never_reaches_the_handler() throws Exception {
-    handler.set(
-        (ref, body) -> {
-          throw new AssertionError("reached with " + body.length + " bytes");
-        });
+    handler.set((ref, body) -> {
+      throw new AssertionError("reached with " + body.length + " bytes");
+    });
     StringBuilder head = new StringBuilder("POST /stock/try HTTP/1.1\r\nHost: x\r\n");
     TxHeaders.render(Refs.ref(Phase.TRY))
         .forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));

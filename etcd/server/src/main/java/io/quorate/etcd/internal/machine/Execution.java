@@ -92,19 +92,17 @@ final class Execution {
   TxnResponse txn(TxnRequest request) {
     Store before = changes.store();
     Decision decision = decide(before, request);
-    decision.visit(
-        each -> {
-          if (each.hasRequestPut()) {
-            requireKey(each.getRequestPut());
-            requireLease(each.getRequestPut());
-          }
-        });
-    decision.visit(
-        each -> {
-          if (each.hasRequestRange()) {
-            requireRevision(before, each.getRequestRange().getRevision());
-          }
-        });
+    decision.visit(each -> {
+      if (each.hasRequestPut()) {
+        requireKey(each.getRequestPut());
+        requireLease(each.getRequestPut());
+      }
+    });
+    decision.visit(each -> {
+      if (each.hasRequestRange()) {
+        requireRevision(before, each.getRequestRange().getRevision());
+      }
+    });
     return execute(decision).setHeader(header()).build();
   }
 

@@ -71,10 +71,9 @@ final class WatcherIndex {
     visitMatching(keys.get(new Key(change.key())), change, visitor);
     prefixes
         .headMap(change.key().length, true)
-        .forEach(
-            (length, ofLength) ->
-                visitMatching(
-                    ofLength.get(new Key(Arrays.copyOf(change.key(), length))), change, visitor));
+        .forEach((length, ofLength) ->
+            visitMatching(
+                ofLength.get(new Key(Arrays.copyOf(change.key(), length))), change, visitor));
     visitMatching(others, change, visitor);
   }
 

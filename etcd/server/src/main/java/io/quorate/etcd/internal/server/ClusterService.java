@@ -45,12 +45,11 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         caller,
         () ->
             (request.getLinearizable() ? linearizableMembers() : localMembers())
-                .thenApply(
-                    all ->
-                        MemberListResponse.newBuilder()
-                            .setHeader(calls.header(0))
-                            .addAllMembers(all)
-                            .build()));
+                .thenApply(all ->
+                    MemberListResponse.newBuilder()
+                        .setHeader(calls.header(0))
+                        .addAllMembers(all)
+                        .build()));
   }
 
   void allow(MemberChanges allowed) {

@@ -143,9 +143,8 @@ final class KvService extends KVGrpc.KVImplBase {
               operations(request).allMatch(each -> each.hasRequestRange())
                   ? read(isSerializable(request), readers, store -> EtcdState.read(store, request))
                   : propose(Quota.bytesOf(request), Command.of(request), TxnResponse.parser());
-          return done.thenApply(
-              response ->
-                  response.toBuilder().setHeader(calls.header(response.getHeader())).build());
+          return done.thenApply(response ->
+              response.toBuilder().setHeader(calls.header(response.getHeader())).build());
         });
   }
 

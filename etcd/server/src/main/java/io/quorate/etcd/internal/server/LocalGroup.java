@@ -30,11 +30,10 @@ public final class LocalGroup implements ServerGroup {
 
   @Override
   public CompletableFuture<byte[]> propose(byte[] command) {
-    return read(
-        () -> {
-          index++;
-          return machine.apply(index, LEADER.term(), ByteBuffer.wrap(command));
-        });
+    return read(() -> {
+      index++;
+      return machine.apply(index, LEADER.term(), ByteBuffer.wrap(command));
+    });
   }
 
   @Override

@@ -145,12 +145,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     calls.respond(
         caller,
         () ->
-            withPinnedStore(
-                store ->
-                    HashResponse.newBuilder()
-                        .setHeader(calls.header(store.revision()))
-                        .setHash(StoreCodec.hash(store, store.revision()))
-                        .build()));
+            withPinnedStore(store ->
+                HashResponse.newBuilder()
+                    .setHeader(calls.header(store.revision()))
+                    .setHash(StoreCodec.hash(store, store.revision()))
+                    .build()));
   }
 
   @Override
@@ -176,11 +175,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   @Override
   public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> caller) {
     SnapshotCall call = new SnapshotCall((ServerCallStreamObserver<SnapshotResponse>) caller);
-    group.execute(
-        () -> {
-          StateMachine.View state = machine.snapshot();
-          readers.execute(() -> send(state, call, caller));
-        });
+    group.execute(() -> {
+      StateMachine.View state = machine.snapshot();
+      readers.execute(() -> send(state, call, caller));
+    });
   }
 
   private static void send(

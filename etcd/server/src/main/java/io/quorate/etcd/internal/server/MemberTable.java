@@ -63,12 +63,11 @@ final class MemberTable {
             ? initial.stream().map(Member::getID)
             : Arrays.stream(membership.members().toArray()).boxed();
     return ids.sorted(Long::compareUnsigned)
-        .map(
-            id ->
-                known.getOrDefault(id, Member.getDefaultInstance()).toBuilder()
-                    .setID(id)
-                    .setIsLearner(isLearner(membership, id))
-                    .build())
+        .map(id ->
+            known.getOrDefault(id, Member.getDefaultInstance()).toBuilder()
+                .setID(id)
+                .setIsLearner(isLearner(membership, id))
+                .build())
         .toList();
   }
 

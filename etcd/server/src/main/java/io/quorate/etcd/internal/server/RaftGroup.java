@@ -152,12 +152,11 @@ final class RaftGroup implements ServerGroup {
     return call.get()
         .copy()
         .orTimeout(remainingNanos, NANOSECONDS)
-        .exceptionallyCompose(
-            failed ->
-                isRetryable(cause(failed))
-                    ? CompletableFuture.runAsync(() -> {}, RETRY_DELAY)
-                        .thenCompose(later -> withRetries(ticker, call, deadline))
-                    : CompletableFuture.failedFuture(failed));
+        .exceptionallyCompose(failed ->
+            isRetryable(cause(failed))
+                ? CompletableFuture.runAsync(() -> {}, RETRY_DELAY)
+                    .thenCompose(later -> withRetries(ticker, call, deadline))
+                : CompletableFuture.failedFuture(failed));
   }
 
   private static Throwable cause(Throwable failed) {

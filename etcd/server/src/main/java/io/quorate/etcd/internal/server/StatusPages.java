@@ -113,13 +113,11 @@ final class StatusPages {
     page.gauge("etcd_server_is_leader", "Whether it leads.", role.role() == Role.LEADER ? 1 : 0);
     page.counter(
         "etcd_server_leader_changes_seen_total", "Changes of the leader.", leaderChanges.get());
-    position.ifPresent(
-        at -> {
-          page.gauge(
-              "etcd_server_proposals_committed_total", "The last committed entry.", at.committed());
-          page.gauge(
-              "etcd_server_proposals_applied_total", "The last applied entry.", at.applied());
-        });
+    position.ifPresent(at -> {
+      page.gauge(
+          "etcd_server_proposals_committed_total", "The last committed entry.", at.committed());
+      page.gauge("etcd_server_proposals_applied_total", "The last applied entry.", at.applied());
+    });
     page.gauge("etcd_server_quota_backend_bytes", "The maximum size of the state.", quotaBytes);
     if (recovery.isOpen()) {
       Store store = machine.keys().latest();

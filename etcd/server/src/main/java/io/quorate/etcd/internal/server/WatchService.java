@@ -64,24 +64,21 @@ final class WatchService extends WatchGrpc.WatchImplBase {
 
     void begin() {
       caller.disableAutoRequest();
-      caller.setOnReadyHandler(
-          () ->
-              run(
-                  open -> {
-                    open.send();
-                    if (isBackpressured) {
-                      requestNextIfReady();
-                    }
-                  }));
+      caller.setOnReadyHandler(() ->
+          run(open -> {
+            open.send();
+            if (isBackpressured) {
+              requestNextIfReady();
+            }
+          }));
       caller.setOnCancelHandler(this::end);
       boolean needsLeader = LeaderRequirement.isRequired();
-      group.execute(
-          () -> {
-            stream = machine.watches().open(this);
-            if (needsLeader) {
-              needLeader.add(this);
-            }
-          });
+      group.execute(() -> {
+        stream = machine.watches().open(this);
+        if (needsLeader) {
+          needLeader.add(this);
+        }
+      });
       caller.request(1);
     }
 
@@ -93,13 +90,12 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     }
 
     private void run(Consumer<WatchStream> task) {
-      group.execute(
-          () -> {
-            WatchStream open = stream;
-            if (open != null) {
-              task.accept(open);
-            }
-          });
+      group.execute(() -> {
+        WatchStream open = stream;
+        if (open != null) {
+          task.accept(open);
+        }
+      });
     }
 
     private void end() {
@@ -113,11 +109,10 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     }
 
     void fail(EtcdError why) {
-      run(
-          open -> {
-            close(open);
-            caller.onError(why.exception());
-          });
+      run(open -> {
+        close(open);
+        caller.onError(why.exception());
+      });
     }
 
     @Override
@@ -137,11 +132,10 @@ final class WatchService extends WatchGrpc.WatchImplBase {
 
     @Override
     public void onNext(WatchRequest request) {
-      run(
-          open -> {
-            open.request(request);
-            requestNextIfReady();
-          });
+      run(open -> {
+        open.request(request);
+        requestNextIfReady();
+      });
     }
 
     @Override
@@ -151,11 +145,10 @@ final class WatchService extends WatchGrpc.WatchImplBase {
 
     @Override
     public void onCompleted() {
-      run(
-          open -> {
-            isHalfClosed = true;
-            completeIfIdle(open);
-          });
+      run(open -> {
+        isHalfClosed = true;
+        completeIfIdle(open);
+      });
     }
 
     private void completeIfIdle(WatchStream open) {

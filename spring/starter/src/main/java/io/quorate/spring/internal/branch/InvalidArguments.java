@@ -62,10 +62,9 @@ final class InvalidArguments {
 
   private static String describe(List<? extends MessageSourceResolvable> errors) {
     return errors.stream()
-        .map(
-            error ->
-                (error instanceof FieldError field ? field.getField() + " " : "")
-                    + error.getDefaultMessage())
+        .map(error ->
+            (error instanceof FieldError field ? field.getField() + " " : "")
+                + error.getDefaultMessage())
         .sorted()
         .collect(Collectors.joining(", "));
   }

@@ -43,10 +43,9 @@ record ReceiptHeader(Attempt attempt) implements AsyncListener {
     }
     var header = new ReceiptHeader(Attempt.ofServer(ref));
     // Not every container can remove a header, so a withdrawn receipt is overwritten.
-    header.attempt.onReceipt(
-        receipt ->
-            response.setHeader(
-                TxHeaders.RECEIPT, receipt.map(each -> each.format(ref)).orElse("none")));
+    header.attempt.onReceipt(receipt ->
+        response.setHeader(
+            TxHeaders.RECEIPT, receipt.map(each -> each.format(ref)).orElse("none")));
     request.setAttribute(ATTRIBUTE, header);
     return header;
   }

@@ -39,9 +39,8 @@ final class RestTemplateSteps {
       var forSteps =
           new InterceptingClientHttpRequestFactory(
               original,
-              List.of(
-                  (request, body, execution) ->
-                      send(request, body, execution, template.getErrorHandler())));
+              List.of((request, body, execution) ->
+                  send(request, body, execution, template.getErrorHandler())));
       template.setRequestFactory(
           Redirects.switching(
               original,
@@ -49,11 +48,10 @@ final class RestTemplateSteps {
               null));
       template
           .getClientHttpRequestInitializers()
-          .add(
-              request -> {
-                InsideBranch.onRequest(request.getMethod().name());
-                request.getAttributes().put(URL, request.getURI());
-              });
+          .add(request -> {
+            InsideBranch.onRequest(request.getMethod().name());
+            request.getAttributes().put(URL, request.getURI());
+          });
     }
     return bean;
   }

@@ -40,11 +40,10 @@ final class Bank {
             .on(terms);
     notary =
         Participant.named("notary", Codec.string(), Codec.bytes())
-            .calls(
-                (ref, deed) -> {
-                  calls.called(ref, deed);
-                  return new Verdict.Ok(new byte[] {9});
-                })
+            .calls((ref, deed) -> {
+              calls.called(ref, deed);
+              return new Verdict.Ok(new byte[] {9});
+            })
             .on(terms);
   }
 

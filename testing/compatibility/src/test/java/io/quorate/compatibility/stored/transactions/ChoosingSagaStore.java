@@ -139,10 +139,9 @@ public record ChoosingSagaStore(Backend backend) implements Store {
 
   private static void awaitWaiting(SagaCoordinator sagas, TxId id, Step<String, ?> step) {
     await(id + " waits for " + step.name())
-        .until(
-            () ->
-                sagas.outcome(id).orElseThrow() instanceof Outcome.Pending<?> pending
-                    && pending.waitingFor().contains(step.name()));
+        .until(() ->
+            sagas.outcome(id).orElseThrow() instanceof Outcome.Pending<?> pending
+                && pending.waitingFor().contains(step.name()));
   }
 
   @Override

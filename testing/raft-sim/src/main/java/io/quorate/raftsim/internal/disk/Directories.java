@@ -45,11 +45,10 @@ record Directories(SimDisk log, SimDisk snapshots) {
    */
   void stopAfter(int changes, int keptBytes) {
     int[] left = {changes};
-    plan(
-        operation ->
-            operation.kind() == Operation.Kind.READ || left[0]-- > 0
-                ? Fault.NONE
-                : new Fault.PowerLoss(left[0] == -1 ? keptBytes : 0));
+    plan(operation ->
+        operation.kind() == Operation.Kind.READ || left[0]-- > 0
+            ? Fault.NONE
+            : new Fault.PowerLoss(left[0] == -1 ? keptBytes : 0));
   }
 
   void capacityBytes(long bytes) {
@@ -66,13 +65,12 @@ record Directories(SimDisk log, SimDisk snapshots) {
     SimDisk disk = kind < 3 ? log : snapshots;
     List<String> names =
         disk.list().stream()
-            .filter(
-                name ->
-                    switch (kind) {
-                      case 0 -> name.startsWith("hard-state-") && random.nextInt(3) != 0;
-                      case 1, 2 -> name.endsWith(".wal");
-                      default -> name.contains(".") || hasEqualCopies(disk.contents(name));
-                    })
+            .filter(name ->
+                switch (kind) {
+                  case 0 -> name.startsWith("hard-state-") && random.nextInt(3) != 0;
+                  case 1, 2 -> name.endsWith(".wal");
+                  default -> name.contains(".") || hasEqualCopies(disk.contents(name));
+                })
             .toList();
     if (kind > 0 && !names.isEmpty()) {
       names = List.of(names.get(random.nextInt(names.size())));

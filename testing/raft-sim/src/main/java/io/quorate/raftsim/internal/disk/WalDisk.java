@@ -164,9 +164,8 @@ public final class WalDisk {
     long openedNanos = world.nowNanos();
     files
         .snapshots()
-        .plan(
-            operation ->
-                world.nowNanos() == openedNanos ? Fault.NONE : snapshotFault(operation, stepped));
+        .plan(operation ->
+            world.nowNanos() == openedNanos ? Fault.NONE : snapshotFault(operation, stepped));
     mayLackEntries = replica.restored().inDoubt();
     schedulePeriodicIo(opens);
     return new Opened(replica.restored(), stepped, replica);

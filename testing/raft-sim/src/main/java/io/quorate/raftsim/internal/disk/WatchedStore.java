@@ -49,13 +49,12 @@ public final class WatchedStore implements ReplicaStore {
 
   @Override
   public void listen(Runnable changed) {
-    store.listen(
-        () -> {
-          if (!crashed) {
-            markDurable(store.persistedUpTo());
-            changed.run();
-          }
-        });
+    store.listen(() -> {
+      if (!crashed) {
+        markDurable(store.persistedUpTo());
+        changed.run();
+      }
+    });
   }
 
   @Override

@@ -50,21 +50,20 @@ final class Operators {
    * @param fault the name under which the change is counted if the leader accepts it
    */
   void change(SimNode leader, String fault, int votersMin, List<MembershipChange> changes) {
-    leader.onLoop(
-        replica -> {
-          Membership now = replica.status().membership();
-          NodeIds voters = votersAfter(now, changes);
-          if (voters.size() < votersMin || !tolerance.allowsVoters(voters)) {
-            return;
-          }
-          world.note(fault, leader.id(), changes.size(), changes.getFirst().node());
-          tolerance.changing(changes.stream().map(MembershipChange::node).collect(toSet()));
-          CompletableFuture<Membership> done = new CompletableFuture<>();
-          replica.changeMembership(changes, done);
-          if (!done.isCompletedExceptionally()) {
-            counts.fault(fault);
-          }
-        });
+    leader.onLoop(replica -> {
+      Membership now = replica.status().membership();
+      NodeIds voters = votersAfter(now, changes);
+      if (voters.size() < votersMin || !tolerance.allowsVoters(voters)) {
+        return;
+      }
+      world.note(fault, leader.id(), changes.size(), changes.getFirst().node());
+      tolerance.changing(changes.stream().map(MembershipChange::node).collect(toSet()));
+      CompletableFuture<Membership> done = new CompletableFuture<>();
+      replica.changeMembership(changes, done);
+      if (!done.isCompletedExceptionally()) {
+        counts.fault(fault);
+      }
+    });
   }
 
   /**

@@ -128,12 +128,11 @@ public final class Tolerance {
   /** Returns the intact nodes that may exchange votes with the given node. */
   private List<SimNode> peers(SimNode node) {
     return nodes.stream()
-        .filter(
-            each ->
-                each != node
-                    && !mayLackData(each.id())
-                    && (mayVote(each.id())
-                        || each.status().membership().quorum().voters().contains(node.id())))
+        .filter(each ->
+            each != node
+                && !mayLackData(each.id())
+                && (mayVote(each.id())
+                    || each.status().membership().quorum().voters().contains(node.id())))
         .toList();
   }
 

@@ -165,25 +165,23 @@ public final class DiskLosses implements Invariant {
     if (before.role() == Role.LEADER || after.role() != Role.LEADER || committed == null) {
       return;
     }
-    losses.forEach(
-        (lost, loss) -> {
-          if (!loss.isDemoted
-              && !committed.quorum().voters().contains(lost)
-              && !after.membership().quorum().voters().contains(lost)) {
-            loss.isDemoted = true;
-            loss.demotedAt = latest;
-          }
-        });
+    losses.forEach((lost, loss) -> {
+      if (!loss.isDemoted
+          && !committed.quorum().voters().contains(lost)
+          && !after.membership().quorum().voters().contains(lost)) {
+        loss.isDemoted = true;
+        loss.demotedAt = latest;
+      }
+    });
   }
 
   @Override
   public void onTruncate(GroupView group, NodeView node, long firstIndex) {
-    losses.forEach(
-        (lost, loss) -> {
-          if (loss.witnesses.contains(node.id()) && !isVoter(node, lost, firstIndex)) {
-            loss.witnesses.remove(node.id());
-          }
-        });
+    losses.forEach((lost, loss) -> {
+      if (loss.witnesses.contains(node.id()) && !isVoter(node, lost, firstIndex)) {
+        loss.witnesses.remove(node.id());
+      }
+    });
   }
 
   @Override
@@ -205,12 +203,11 @@ public final class DiskLosses implements Invariant {
    * it does not rely on their votes or acknowledgements.
    */
   private void updateWitness(NodeView node, Membership all) {
-    losses.forEach(
-        (lost, loss) -> {
-          if (!all.quorum().voters().contains(lost)) {
-            loss.witnesses.remove(node.id());
-          }
-        });
+    losses.forEach((lost, loss) -> {
+      if (!all.quorum().voters().contains(lost)) {
+        loss.witnesses.remove(node.id());
+      }
+    });
   }
 
   /**

@@ -46,22 +46,20 @@ public final class NarayanaTransfers implements TransferSubject {
     Class<?> driver = banks.xa(url).getClass();
     return AgroalDataSource.from(
         new AgroalDataSourceConfigurationSupplier()
-            .connectionPoolConfiguration(
-                pool ->
-                    pool.minSize(1)
-                        .maxSize(context.connectionsMax())
-                        .acquisitionTimeout(ACQUISITION_TIMEOUT)
-                        .exceptionSorter(
-                            url.startsWith("jdbc:postgresql:")
-                                ? new PostgreSQLExceptionSorter()
-                                : new MySQLExceptionSorter())
-                        .transactionIntegration(integration)
-                        .connectionFactoryConfiguration(
-                            connections ->
-                                connections
-                                    .connectionProviderClass(driver)
-                                    .jdbcUrl(url)
-                                    .principal(new NamePrincipal(banks.user())))));
+            .connectionPoolConfiguration(pool ->
+                pool.minSize(1)
+                    .maxSize(context.connectionsMax())
+                    .acquisitionTimeout(ACQUISITION_TIMEOUT)
+                    .exceptionSorter(
+                        url.startsWith("jdbc:postgresql:")
+                            ? new PostgreSQLExceptionSorter()
+                            : new MySQLExceptionSorter())
+                    .transactionIntegration(integration)
+                    .connectionFactoryConfiguration(connections ->
+                        connections
+                            .connectionProviderClass(driver)
+                            .jdbcUrl(url)
+                            .principal(new NamePrincipal(banks.user())))));
   }
 
   @Override

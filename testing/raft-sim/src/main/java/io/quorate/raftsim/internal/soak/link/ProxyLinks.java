@@ -42,14 +42,13 @@ public final class ProxyLinks implements Links {
     ports.remove(node);
     links
         .keySet()
-        .removeIf(
-            link -> {
-              boolean gone = link.from() == node || link.to() == node;
-              if (gone) {
-                proxy(link).close();
-              }
-              return gone;
-            });
+        .removeIf(link -> {
+          boolean gone = link.from() == node || link.to() == node;
+          if (gone) {
+            proxy(link).close();
+          }
+          return gone;
+        });
   }
 
   @Override
@@ -65,23 +64,21 @@ public final class ProxyLinks implements Links {
   @Override
   public void listens(long node, int port) {
     ports.put(node, port);
-    links.forEach(
-        (link, proxy) -> {
-          if (link.to() == node) {
-            proxy.target(port);
-          }
-        });
+    links.forEach((link, proxy) -> {
+      if (link.to() == node) {
+        proxy.target(port);
+      }
+    });
   }
 
   @Override
   public Map<Long, PeerAddress> peers(long node) {
     Map<Long, PeerAddress> peers = new TreeMap<>();
-    links.forEach(
-        (link, proxy) -> {
-          if (link.from() == node) {
-            peers.put(link.to(), new PeerAddress(LOOPBACK, proxy.port()));
-          }
-        });
+    links.forEach((link, proxy) -> {
+      if (link.from() == node) {
+        peers.put(link.to(), new PeerAddress(LOOPBACK, proxy.port()));
+      }
+    });
     return peers;
   }
 
