@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.guard;
 
 import static io.quorate.testsupport.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -19,6 +20,7 @@ import com.nimbusds.jwt.SignedJWT;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +134,19 @@ class TokenVerifierTest {
             .replaceAll(part -> parts["HPS".indexOf(part.group())]);
 
     assertRejected(verifier, token, "UNAUTHENTICATED");
+  }
+
+  @Test
+  void claims_in_plain_base64_are_read() throws Exception {
+    String claims =
+        "{'iss': '%s', 'aud': 'shop', 'sub': '???>>>', 'exp': 4102444800}".formatted(ISSUER);
+    String payload = Base64.getEncoder().encodeToString(claims.replace('\'', '"').getBytes(UTF_8));
+    var header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(first.getKeyID()).build();
+    String input = header.toBase64URL() + "." + payload;
+    String token = input + "." + new ECDSASigner(first).sign(header, input.getBytes(UTF_8));
+
+    assertThat(payload).contains("+", "/");
+    assertThat(verifier.verify(token).join().name()).isEqualTo("token:???>>>");
   }
 
   @Test

@@ -116,6 +116,27 @@ class BatchedCallsTest {
   }
 
   @Test
+  void a_small_response_overtakes_large_ones_that_wait_for_the_connection() {
+    List<CompletableFuture<ByteBuffer>> calls = send(12, Wire.VERSION_MAX);
+    await().until(() -> arrived.size() == 12);
+    var isReading = new CompletableFuture<Void>();
+    // These callbacks run on the follower's event loop, so the first one stops its reading.
+    var stopped = calls.getFirst().thenRun(isReading::join);
+    var wasOvertaken = calls.getLast().thenApply(_ -> !calls.get(10).isDone());
+
+    for (int i = 0; i <= 10; i++) {
+      arrived.get(i).complete(ByteBuffer.allocate(MESSAGE_BYTES));
+    }
+    await().until(calls.getFirst()::isDone);
+    arrived.get(11).complete(number(11));
+    isReading.complete(null);
+
+    stopped.join();
+    assertThat(wasOvertaken.join()).isTrue();
+    assertThat(calls.get(10).join().remaining()).isEqualTo(MESSAGE_BYTES);
+  }
+
+  @Test
   void requests_beyond_the_limit_wait_and_that_time_counts_towards_the_timeout() {
     List<CompletableFuture<ByteBuffer>> calls = send(AWAITED_MAX + 2, Wire.VERSION_MAX);
     await().until(() -> arrived.size() == AWAITED_MAX);
