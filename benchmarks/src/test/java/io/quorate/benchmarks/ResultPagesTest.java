@@ -163,7 +163,8 @@ final class ResultPagesTest {
   void prose_contains_no_hard_coded_measurements() throws IOException {
     for (Path page : new ResultPages(HOME).pages()) {
       String sentences = ResultPages.withoutFigures(read(page));
-      // The benchmarks' READMEs state etcd's idle cost in a sentence, which must match the result file.
+      // The benchmarks' READMEs state etcd's idle cost in a sentence, which must match the result
+      // file.
       if (page.toString().contains("benchmarks/README")) {
         for (String subject : List.of("Quorate registry", "Quorate, watchTimeout 40 s")) {
           String ratio =

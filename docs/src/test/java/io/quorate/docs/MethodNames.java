@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks each {@code Class.method} in the protocol sections of the chapters, and in the package
- * descriptions, which name the method for each rule.
+ * Checks each {@code Class.method} in the protocol sections of the chapters, and in the Javadoc,
+ * which names the method for each rule.
  */
 final class MethodNames {
   private static final Pattern SECTION =
@@ -22,13 +22,14 @@ final class MethodNames {
     sources = texts.stream().filter(text -> text.name().contains("/src/main/java/")).toList();
   }
 
-  /** Returns the names in a chapter or a package description, each as the message of a finding. */
-  static List<Finding> named(Text page) {
-    if (page.name().endsWith("/package-info.java")) {
+  /** Returns the names in a chapter or a source, each as the message of a finding. */
+  List<Finding> named(Text page) {
+    if (page.name().contains("/src/main/java/")) {
       return NAME_IN_JAVADOC
           .matcher(page.text())
           .results()
           .map(name -> new Finding(page.name(), 0, name.group(1)))
+          .filter(name -> !declaring(name.message().split("\\.", 2)[0]).isEmpty())
           .toList();
     }
     if (!page.name().matches("\\w+/README(\\.zh-CN)?\\.md")) {
@@ -51,13 +52,16 @@ final class MethodNames {
             "(?m)^ *(?:[\\w<@][\\w<>\\[\\]@?.,& ]*)(?<!return|throw|new|else|yield|,) "
                 + parts[1]
                 + "\\(");
-    List<Text> classes =
-        sources.stream()
-            .filter(source -> source.name().endsWith("/" + parts[0] + ".java"))
-            .toList();
+    List<Text> classes = declaring(parts[0]);
     return classes.isEmpty()
         ? isOfTheJdk(parts[0])
         : classes.stream().anyMatch(source -> declaration.matcher(source.text()).find());
+  }
+
+  private List<Text> declaring(String simpleName) {
+    return sources.stream()
+        .filter(source -> source.name().endsWith("/" + simpleName + ".java"))
+        .toList();
   }
 
   private static boolean isOfTheJdk(String simpleName) {

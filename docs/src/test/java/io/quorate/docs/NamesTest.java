@@ -58,11 +58,11 @@ final class NamesTest {
   }
 
   @Test
-  void the_methods_that_chapters_and_packages_name_exist() {
+  void the_methods_that_chapters_and_javadoc_name_exist() {
     var methods = new MethodNames(texts);
 
-    assertThat(texts.stream().flatMap(page -> MethodNames.named(page).stream()))
-        .hasSizeGreaterThan(200)
+    assertThat(texts.stream().flatMap(page -> methods.named(page).stream()))
+        .hasSizeGreaterThan(150)
         .filteredOn(name -> !methods.exists(name.message()))
         .isEmpty();
     assertThat(List.of("SagaPlan.advance", "Math.min")).allMatch(methods::exists);

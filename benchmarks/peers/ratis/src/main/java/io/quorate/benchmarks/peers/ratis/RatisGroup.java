@@ -32,10 +32,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * Three Ratis servers in this process. They fsync their segmented logs and communicate over gRPC on
  * loopback. Proposals enter the leader at the same point as decoded client requests.
  *
- * <p>{@code RaftServer.submitClientRequestAsync} hands a request to a cached thread pool and blocks
- * until the group's division (Ratis's term for the part of a server that runs one group) has
- * accepted it, which would throttle the load generator. This class makes the same hand-off without
- * blocking, so each concurrent request is submitted by its own pool thread.
+ * <p>{@code submitClientRequestAsync} hands a request to a cached thread pool and blocks until the
+ * group's division (Ratis's term for the part of a server that runs one group) has accepted it,
+ * which would throttle the load generator. This class makes the same hand-off without blocking, so
+ * each concurrent request is submitted by its own pool thread.
  */
 public final class RatisGroup implements RaftSubject {
   private static final String HOST = "127.0.0.1:";
