@@ -149,7 +149,7 @@ record Chart(
         escaped(words.translated(subject)),
         y + 18,
         Math.max(1, row.value() * scale),
-        subject.startsWith("Quorate") ? "var(--chart-ours,#3b82f6)" : "var(--chart-peer,#adb5bd)",
+        subject.contains("Quorate") ? "var(--chart-ours,#3b82f6)" : "var(--chart-peer,#adb5bd)",
         row.min() * scale,
         y + 26,
         row.max() * scale,

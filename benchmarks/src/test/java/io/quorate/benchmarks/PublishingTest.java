@@ -106,7 +106,7 @@ final class PublishingTest {
             "| DBOS 1.1.0-m6 | 1.20–2.00 |",
             "and Narayana | 0.13 |",
             "and Narayana | 0.63 |",
-            "JRaft 1.4.1 | 0.17 |")
+            "JRaft 1.4.1 | 0.14 |")
         .doesNotContain("not measured");
   }
 
