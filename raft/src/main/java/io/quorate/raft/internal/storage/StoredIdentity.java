@@ -66,6 +66,9 @@ final class StoredIdentity {
             hasEntries
                 ? IdentityStamp.NONE | IdentityStamp.MIXED
                 : IdentityStamp.create(random.getAsLong()));
+      } else if (!hasEntries && IdentityStamp.isPresent(stamp) && !IdentityStamp.isFinal(stamp)) {
+        // It may be that of a leader whose first entry never arrived; see GroupIdentity.
+        save(IdentityStamp.create(random.getAsLong()) | (stamp & IdentityStamp.MIXED));
       }
       // Without stamps, a node can have accepted a snapshot under another identity.
       claimSnapshots(IdentityStamp.isMixed(stamp) ? recordedIndex : 0);
