@@ -84,8 +84,22 @@ final class UnverifiedLog {
       }
       isUnverified = false;
       replica.run((now, out) -> resetWrite = core.forgetElections(now, out));
+    } else if (hasEntriesOfAnotherElection(ownStamp)) {
+      replica.run((now, out) -> resetWrite = core.discardEntries(now, out));
     }
     return replica.isDurable(resetWrite) ? Verdict.MEMBER : Verdict.UNDECIDED;
+  }
+
+  /**
+   * Entries under another provisional identity are not the group's, and may list other members. A
+   * node that kept them could be elected by those members under the group's identity.
+   */
+  private boolean hasEntriesOfAnotherElection(long ownStamp) {
+    return IdentityStamp.isPresent(ownStamp)
+        && !IdentityStamp.isFinal(ownStamp)
+        && !IdentityStamp.isMixed(ownStamp)
+        && core.status().lastIndex() > 0
+        && core.isBlank();
   }
 
   private Verdict verdictOnData(long peer) {
