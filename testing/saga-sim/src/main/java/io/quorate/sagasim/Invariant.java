@@ -169,7 +169,8 @@ enum Invariant {
   FALSE_PARKED,
 
   /**
-   * In seeds that lose no writes, a coordinator never repeats an attempt that is still in flight.
+   * In seeds that lose no writes, a coordinator never repeats an attempt that is still in flight
+   * and has had no reply.
    *
    * <p>After lost records: not checked.
    */

@@ -4,6 +4,7 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.machine.TxEvent;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -16,6 +17,13 @@ final class ReplicaChecker {
   private final Simulation sim;
   private final Replica replica;
   private final Set<TxId> skipped = new HashSet<>();
+  private final Set<Attempt> unanswered = new HashSet<>();
+
+  private record Attempt(String key, int number) {
+    static Attempt of(BranchRef ref) {
+      return new Attempt(ref.key(), ref.attempt());
+    }
+  }
 
   ReplicaChecker(Simulation sim, Replica replica) {
     this.sim = sim;
@@ -67,16 +75,25 @@ final class ReplicaChecker {
     }
   }
 
+  void onEvent(TxEvent event) {
+    if (event instanceof TxEvent.Answered answered) {
+      unanswered.remove(Attempt.of(answered.ref()));
+    }
+  }
+
   /**
    * Checks that the same attempt of a call is never in flight twice. Scenarios that lose writes are
-   * exempt, because the coordinator can then lose track of an attempt. Different attempts may
-   * overlap, because an asynchronous reply can complete one before its call returns.
+   * exempt, because the coordinator can then lose track of an attempt. A reply message can complete
+   * an attempt before its call returns. The next attempt may then overlap that call, and has the
+   * same number if an operator has restarted the count.
    */
   void onCall(BranchRef ref, Collection<BranchRef> inFlight) {
-    if (!sim.scenario.losesWrites()
+    Attempt attempt = Attempt.of(ref);
+    boolean wasUnanswered = !unanswered.add(attempt);
+    if (wasUnanswered
+        && !sim.scenario.losesWrites()
         && !replica.process.isDead()
-        && inFlight.stream()
-            .anyMatch(call -> call.key().equals(ref.key()) && call.attempt() == ref.attempt())) {
+        && inFlight.stream().map(Attempt::of).anyMatch(attempt::equals)) {
       sim.events.violate(
           Invariant.OVERLAPPING_CALLS,
           ref.tx().value(),

@@ -111,6 +111,12 @@ final class SagaSimulationTest {
     assertThat(Simulation.run(Kind.SAGA, seed, SimTrace.hashed()).violation()).isNull();
   }
 
+  @Test
+  @Tag("integration")
+  void an_operators_retry_may_overlap_a_request_that_has_had_its_reply() {
+    assertThat(Simulation.run(Kind.SAGA, 5269480773649L, SimTrace.hashed()).violation()).isNull();
+  }
+
   /** Runs a seed that has found a fault without variations, which would change its events. */
   private static EventLoop.@Nullable Violation replayRegression(Kind kind, long seed) {
     assertThat(Variations.draw(seed)).isEqualTo(Variations.NONE);
