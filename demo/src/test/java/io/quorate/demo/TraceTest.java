@@ -36,8 +36,10 @@ final class TraceTest {
   @Test
   void an_order_is_one_trace_with_its_compensations_and_its_takeover(@TempDir Path root)
       throws Exception {
-    Files.createSymbolicLink(root.resolve("mvnw"), Path.of("../mvnw").toRealPath());
-    Files.createSymbolicLink(root.resolve(".mvn"), Path.of("../.mvn").toRealPath());
+    for (String neededByMaven : List.of("mvnw", ".mvn", "tools")) {
+      Files.createSymbolicLink(
+          root.resolve(neededByMaven), Path.of("..", neededByMaven).toRealPath());
+    }
     try (http;
         DemoProcess demo =
             DemoProcess.demo(
