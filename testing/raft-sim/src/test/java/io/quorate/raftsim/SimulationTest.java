@@ -59,6 +59,11 @@ final class SimulationTest {
     mixed(28_514_342_796_377L).run().requireSound();
   }
 
+  @Test
+  void bit_rot_spares_the_only_durable_copy_after_a_failed_fsync() {
+    mixed(35_439).run().requireSound();
+  }
+
   @Tag("integration")
   @Test
   void a_group_recovers_from_a_minute_of_faults() {

@@ -63,13 +63,18 @@ record Directories(SimDisk log, SimDisk snapshots) {
   List<String> corrupt(SplittableRandom random) throws IOException {
     int kind = random.nextInt(5);
     SimDisk disk = kind < 3 ? log : snapshots;
+    // After a failed fsync, the page cache hides a torn copy until the power fails.
+    SimDisk durable = snapshots.copy().afterPowerLoss(Choices.oldest());
+    List<String> torn =
+        durable.list().stream().filter(name -> !hasEqualCopies(durable, name)).toList();
     List<String> names =
         disk.list().stream()
             .filter(name ->
                 switch (kind) {
                   case 0 -> name.startsWith("hard-state-") && random.nextInt(3) != 0;
                   case 1, 2 -> name.endsWith(".wal");
-                  default -> name.contains(".") || hasEqualCopies(disk.contents(name));
+                  default ->
+                      name.contains(".") || (hasEqualCopies(disk, name) && !torn.contains(name));
                 })
             .toList();
     if (kind > 0 && !names.isEmpty()) {
@@ -82,7 +87,8 @@ record Directories(SimDisk log, SimDisk snapshots) {
    * Returns whether a file that stores its contents twice has two identical copies. Only then may
    * one be corrupted, because an interrupted write may already have destroyed the other.
    */
-  private static boolean hasEqualCopies(byte[] file) {
+  private static boolean hasEqualCopies(SimDisk disk, String name) {
+    byte[] file = disk.contents(name);
     int half = file.length / 2;
     return Arrays.equals(file, 0, half, file, half, file.length);
   }
