@@ -7,16 +7,18 @@ trap 'rm -f "$failures"' EXIT
 
 # Runs a command, reports its time, and records a failure without ending the script.
 stage() { # name minutes command...
-  local name=$1 minutes=$2 began=$SECONDS status=0
+  local name=$1 minutes=$2 began=$SECONDS status=0 result
   shift 2
   echo "=== $name: $*"
   timeout --foreground --kill-after=60 "${minutes}m" "$@" </dev/null || status=$?
   case $status in
-  0) echo "=== $name: ok, $((SECONDS - began)) s" ;;
-  124 | 137) echo "=== $name: timed out after $((SECONDS - began)) s" ;;
-  *) echo "=== $name: exit code $status, $((SECONDS - began)) s" ;;
+  0) result=ok, ;;
+  124 | 137) result='timed out after' ;;
+  *) result="exit code $status," ;;
   esac
-  [ "$status" = 0 ] || echo "$name" >>"$failures"
+  result="$name: $result $((SECONDS - began)) s"
+  echo "=== $result"
+  [ "$status" = 0 ] || echo "$result" >>"$failures"
 }
 
 # Prints the numbers of passed, failed and skipped tests in the report directories of that name.
@@ -38,7 +40,7 @@ conclude() { # directory-pattern
   read -r passed failed skipped <<<"$(count "$1")"
   # A stage can fail without a failed test: a compiler, the format, an invariant of the demo.
   [ "$failed" != 0 ] || failed=$(($(wc -l <"$failures")))
-  [ ! -s "$failures" ] || echo "=== failed: $(paste -s -d ' ' "$failures")"
+  sed 's/^/=== failed: /' "$failures"
   echo "=== all: $SECONDS s"
   echo "$passed passed, $failed failed, $skipped skipped"
   [ "$failed" = 0 ]
