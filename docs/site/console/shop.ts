@@ -4,9 +4,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { chromium, type BrowserContextOptions } from 'playwright-core';
+import type { BrowserContextOptions } from 'playwright-core';
 import { REPOSITORY } from '../build/folders.ts';
 import { jdkTool } from '../playground/build.ts';
+import { launchChromium } from '../test/browser.ts';
 
 const EXAMPLE = 'docs/src/test/java/io/quorate/docs/ConsoleExample.java';
 const CLASSES = ['core/src/main/resources', ...['core', 'saga', 'tcc'].map((module) => `${module}/target/classes`)];
@@ -20,7 +21,7 @@ export async function openShop() {
   execFileSync('./mvnw', ['-q', '-B', '-Pprebuilt', '-pl', 'core', '-am', 'compile', ...resolve], { cwd: REPOSITORY });
   const classPath = [...CLASSES, readFileSync(libraries, 'utf8').trim()].join(delimiter);
   const options = ['-XX:TieredStopAtLevel=1', '-Dslf4j.internal.verbosity=ERROR', '-cp', classPath];
-  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
+  const browser = await launchChromium();
   const java = spawn(await jdkTool('java'), [...options, EXAMPLE, join(folder, 'log')], {
     cwd: REPOSITORY,
     stdio: ['pipe', 'pipe', 'inherit'],

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { chromium, type BrowserContextOptions, type Page } from 'playwright-core';
+import type { BrowserContextOptions, Page } from 'playwright-core';
 import { REPOSITORY } from '../build/folders.ts';
+import { launchChromium } from '../test/browser.ts';
 
 /** Starts `./quorate demo` with some options, and Chromium. `QUORATE` names another launcher. */
 export async function openDemo(...options: string[]) {
@@ -26,7 +27,7 @@ export async function openDemo(...options: string[]) {
 
   const shopUrl = (await awaitLine(/to order yourself: (\S+)/))[1]!;
   const url = (await awaitLine(/break the shop: (\S+)/))[1]!;
-  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
+  const browser = await launchChromium();
 
   /** Opens a page in a new profile. `problems` collects the exceptions and console errors of all its tabs. */
   async function open(visitor: BrowserContextOptions = {}, address = url) {

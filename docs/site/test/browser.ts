@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import axe from 'axe-core';
-import { chromium, type Page } from 'playwright-core';
+import { chromium, type Browser, type Page } from 'playwright-core';
 import { DIST } from '../build/folders.ts';
 import { serve } from '../build/server.ts';
 
@@ -27,10 +27,18 @@ export interface Site {
   close(): Promise<void>;
 }
 
-/** Serves a built site on loopback and starts Chromium, which `CHROMIUM` names if it is not the system's. */
+/**
+ * Starts Debian's headless shell, or the Chromium that `CHROMIUM` names. The full browser also renders
+ * its own toolbar for each profile, which slows the tests.
+ */
+export function launchChromium(): Promise<Browser> {
+  return chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell' });
+}
+
+/** Serves a built site on loopback and starts Chromium. */
 export async function openSite(folder = DIST): Promise<Site> {
   const server = await serve(folder, 0);
-  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
+  const browser = await launchChromium();
 
   async function open(path: string, { theme = 'light', phone = false, touch = false }: Visitor = {}): Promise<Tab> {
     const viewport = phone ? { width: 390, height: 844 } : { width: 1440, height: 900 };
