@@ -34,6 +34,7 @@ import io.quorate.compatibility.stored.transactions.LogIdentityStore;
 import io.quorate.compatibility.stored.transactions.LogStore;
 import io.quorate.compatibility.stored.transactions.MissedTurns;
 import io.quorate.compatibility.stored.transactions.OwnKeys;
+import io.quorate.compatibility.stored.transactions.PivotPhrases;
 import io.quorate.compatibility.stored.transactions.QueuedSagas;
 import io.quorate.compatibility.stored.transactions.RepeatedSagas;
 import io.quorate.compatibility.stored.transactions.SagaStore;
@@ -114,6 +115,7 @@ final class Stores {
       case "log-identity" -> new LogIdentityStore(backend);
       case "orders" -> new FirstLogs(backend);
       case "own-keys" -> new OwnKeys(backend);
+      case "pivot-phrases" -> new PivotPhrases(backend);
       case "records" -> new LogStore(backend);
       case "sagas" -> new SagaStore(backend);
       case "tcc" -> new TccStore(backend);
