@@ -90,7 +90,6 @@ final class PeerStream {
   private @Nullable ClientCall<InputStream, ByteBuffer> stream;
   private @Nullable Future<?> timeout;
   private boolean open;
-  private int version;
 
   /** The number of streams that were opened so far. */
   private long streams;
@@ -270,11 +269,6 @@ final class PeerStream {
     return closed || (stream == null && !connect()) ? null : channel;
   }
 
-  /** The negotiated version of the wire format; 0 while the stream is not open. */
-  int version() {
-    return open ? version : 0;
-  }
-
   /** Starts to connect; returns false during the backoff. */
   private boolean connect() {
     if (config.ticker().nanos() - notBeforeNanos < 0) {
@@ -312,7 +306,6 @@ final class PeerStream {
       return;
     }
     open = true;
-    version = handshake.chosen(headers);
     openedNanos = config.ticker().nanos();
     refusal = null;
     cancelTimeout();

@@ -4,7 +4,6 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.raft.internal.grpc.Wire;
 import io.quorate.raft.transport.Recorder;
 import io.quorate.raft.transport.TransportException;
 import java.nio.ByteBuffer;
@@ -20,12 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Requests that share a gRPC call behave like separate ones, also towards a peer without batches.
- */
+/** Requests that share a gRPC call behave like separate ones. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BatchedCallsTest {
   private static final int MESSAGE_BYTES = 4 << 20;
@@ -41,7 +36,7 @@ class BatchedCallsTest {
     started.forEach(GrpcTransport::close);
   }
 
-  private GrpcTransport start(long node, Map<Long, PeerAddress> peers, int version, Recorder to) {
+  private GrpcTransport start(long node, Map<Long, PeerAddress> peers, Recorder to) {
     GrpcTransportConfig config =
         GrpcNodes.withLongTimeouts(
                 GrpcTransportConfig.builder("test", node, new PeerAddress(GrpcNodes.HOST, 0)))
@@ -49,23 +44,23 @@ class BatchedCallsTest {
             .messageBytesMax(MESSAGE_BYTES)
             .ticker(now::get)
             .build();
-    GrpcTransport transport = new GrpcTransport(config, Wire.VERSION_MIN, version);
+    GrpcTransport transport = new GrpcTransport(config);
     started.add(transport);
     transport.start(to);
     return transport;
   }
 
   /** Sends numbered requests from the transport's event loop, so that they share one turn. */
-  private List<CompletableFuture<ByteBuffer>> send(int count, int peersVersion) {
+  private List<CompletableFuture<ByteBuffer>> send(int count) {
     Recorder leader = new Recorder();
     leader.responder =
         request -> {
           deliveries.incrementAndGet();
           return arrived.computeIfAbsent(request.getInt(), _ -> new CompletableFuture<>());
         };
-    int port = start(2, Map.of(), peersVersion, leader).port();
+    int port = start(2, Map.of(), leader).port();
     var peers = Map.of(2L, new PeerAddress(GrpcNodes.HOST, port));
-    GrpcTransport follower = start(1, peers, Wire.VERSION_MAX, new Recorder());
+    GrpcTransport follower = start(1, peers, new Recorder());
     var sent =
         follower
             .call(0, 2, number(-1), 0)
@@ -92,10 +87,9 @@ class BatchedCallsTest {
             failure -> assertThat(failure.mayHaveBeenDelivered()).isEqualTo(mayBeDelivered));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {Wire.VERSION_MIN, Wire.VERSION_MAX})
-  void a_slow_failed_or_oversized_response_affects_no_other(int version) {
-    List<CompletableFuture<ByteBuffer>> calls = send(6, version);
+  @Test
+  void a_slow_failed_or_oversized_response_affects_no_other() {
+    List<CompletableFuture<ByteBuffer>> calls = send(6);
     await().until(() -> arrived.size() == 6);
 
     arrived.get(1).completeExceptionally(new IllegalStateException("a bug"));
@@ -117,7 +111,7 @@ class BatchedCallsTest {
 
   @Test
   void a_small_response_overtakes_large_ones_that_wait_for_the_connection() {
-    List<CompletableFuture<ByteBuffer>> calls = send(12, Wire.VERSION_MAX);
+    List<CompletableFuture<ByteBuffer>> calls = send(12);
     await().until(() -> arrived.size() == 12);
     var isReading = new CompletableFuture<Void>();
     // These callbacks run on the follower's event loop, so the first one stops its reading.
@@ -138,7 +132,7 @@ class BatchedCallsTest {
 
   @Test
   void requests_beyond_the_limit_wait_and_that_time_counts_towards_the_timeout() {
-    List<CompletableFuture<ByteBuffer>> calls = send(AWAITED_MAX + 2, Wire.VERSION_MAX);
+    List<CompletableFuture<ByteBuffer>> calls = send(AWAITED_MAX + 2);
     await().until(() -> arrived.size() == AWAITED_MAX);
 
     arrived.get(0).complete(number(0));
@@ -150,10 +144,9 @@ class BatchedCallsTest {
     assertThat(deliveries).hasValue(AWAITED_MAX + 1);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {Wire.VERSION_MIN, Wire.VERSION_MAX})
-  void when_the_peer_stops_the_unanswered_requests_are_unknown_and_not_repeated(int version) {
-    List<CompletableFuture<ByteBuffer>> calls = send(3, version);
+  @Test
+  void when_the_peer_stops_the_unanswered_requests_are_unknown_and_not_repeated() {
+    List<CompletableFuture<ByteBuffer>> calls = send(3);
     await().until(() -> arrived.size() == 3);
     arrived.get(1).complete(number(1));
     assertThat(calls.get(1).join()).isEqualTo(number(1));
