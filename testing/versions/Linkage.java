@@ -2,6 +2,12 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -15,8 +21,6 @@ import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.tree.ClassNode;
 
 /**
  * Finds the classes, methods and fields that Quorate's jars refer to and the class path lacks.
@@ -25,13 +29,8 @@ import org.objectweb.asm.tree.ClassNode;
  * check covers every reference, including an overload that the compiler chose from a newer release.
  */
 final class Linkage {
-  private static final int CLASS = 7;
-  private static final int FIELD = 9;
-  private static final int METHOD = 10;
-  private static final int INTERFACE_METHOD = 11;
-
   /** The members that a class declares, as name and descriptor, and its supertypes. */
-  private record Type(Set<String> members, List<String> supertypes) {}
+  private record Type(Set<String> members, List<ClassEntry> supertypes) {}
 
   private final Map<String, Optional<Type>> types = new HashMap<>();
   private final SortedSet<String> missing = new TreeSet<>();
@@ -61,29 +60,26 @@ final class Linkage {
     try (JarFile jar = new JarFile(path)) {
       for (JarEntry entry : Collections.list(jar.entries())) {
         if (entry.getName().endsWith(".class")) {
-          checkClass(new ClassReader(jar.getInputStream(entry)));
+          checkClass(ClassFile.of().parse(jar.getInputStream(entry).readAllBytes()));
         }
       }
     }
   }
 
   /** Walks the constant pool (JVMS §4.4), which lists everything that the class links to. */
-  private void checkClass(ClassReader reader) {
-    char[] buffer = new char[reader.getMaxStringLength()];
-    for (int index = 1; index < reader.getItemCount(); index++) {
-      int item = reader.getItem(index);
-      int tag = item == 0 ? 0 : reader.readByte(item - 1);
-      if (tag == CLASS) {
-        String name = reader.readUTF8(item, buffer);
+  private void checkClass(ClassModel model) {
+    String from = model.thisClass().asInternalName() + " -> ";
+    for (PoolEntry entry : model.constantPool()) {
+      if (entry instanceof ClassEntry type) {
+        String name = type.asInternalName();
         if (!name.startsWith("[") && type(name).isEmpty()) {
-          missing.add(reader.getClassName() + " -> " + name);
+          missing.add(from + name);
         }
-      } else if (tag == FIELD || tag == METHOD || tag == INTERFACE_METHOD) {
-        String owner = reader.readClass(item, buffer);
-        int signature = reader.getItem(reader.readUnsignedShort(item + 2));
-        String member = reader.readUTF8(signature, buffer) + reader.readUTF8(signature + 2, buffer);
+      } else if (entry instanceof MemberRefEntry reference) {
+        String owner = reference.owner().asInternalName();
+        String member = signature(reference.name(), reference.type());
         if (!owner.startsWith("java/") && !has(owner, member)) {
-          missing.add(reader.getClassName() + " -> " + owner + "." + member);
+          missing.add(from + owner + "." + member);
         }
       }
     }
@@ -98,8 +94,13 @@ final class Linkage {
         .map(type ->
             type.members.contains(member)
                 || (!member.startsWith("<init>")
-                    && type.supertypes.stream().anyMatch(parent -> has(parent, member))))
+                    && type.supertypes.stream()
+                        .anyMatch(parent -> has(parent.asInternalName(), member))))
         .orElse(true);
+  }
+
+  private static String signature(Utf8Entry name, Utf8Entry descriptor) {
+    return name.stringValue() + descriptor.stringValue();
   }
 
   private Optional<Type> type(String name) {
@@ -111,15 +112,12 @@ final class Linkage {
       if (bytes == null) {
         return Optional.empty();
       }
-      ClassNode node = new ClassNode();
-      new ClassReader(bytes).accept(node, ClassReader.SKIP_CODE);
+      ClassModel model = ClassFile.of().parse(bytes.readAllBytes());
       Set<String> members = new HashSet<>();
-      node.methods.forEach(method -> members.add(method.name + method.desc));
-      node.fields.forEach(field -> members.add(field.name + field.desc));
-      List<String> supertypes = new ArrayList<>(node.interfaces);
-      if (node.superName != null) {
-        supertypes.add(node.superName);
-      }
+      model.methods().forEach(each -> members.add(signature(each.methodName(), each.methodType())));
+      model.fields().forEach(each -> members.add(signature(each.fieldName(), each.fieldType())));
+      List<ClassEntry> supertypes = new ArrayList<>(model.interfaces());
+      model.superclass().ifPresent(supertypes::add);
       return Optional.of(new Type(members, supertypes));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
