@@ -239,7 +239,7 @@ test('the 100 parked sagas of a search are retried, even from its second page', 
   await finish(page, problems);
 });
 
-test('a parallel list of 60 items fits the graph, and each item can be selected', async () => {
+test('a parallel list of 60 items fits the graph, and each item can be selected', { tags: ['extended'] }, async () => {
   const { page, problems } = await shop.open('/contracts/#id=rollout/1');
   await button(page, 'sites/30 Waiting').click();
   await page.getByRole('region', { name: 'sites/30' }).getByRole('button', { name: 'Move timer' }).waitFor();
@@ -248,7 +248,7 @@ test('a parallel list of 60 items fits the graph, and each item can be selected'
   await finish(page, problems);
 });
 
-test('of two operators who send different values, the second is told that the first stands', async () => {
+test('of two operators who send different values, the second is told that the first stands', { tags: ['extended'] }, async () => {
   async function prepare(user: string) {
     const { page } = await shop.open('/desk/#id=refund/1', as(user));
     await button(page, 'Send signal').click();
@@ -272,7 +272,7 @@ for (const [id, action, label, recorded] of [
   ['refund/2', 'Send signal', 'Value', 'Signal received'],
   ['payout/1', 'Mark as done', 'Result', 'Marked as done'],
 ] as const) {
-  test(`"${action}" asks again before it sends an empty value, and has no field for a step without one`, async () => {
+  test(`"${action}" asks again before it sends an empty value, and has no field for a step without one`, { tags: ['extended'] }, async () => {
     const { page, problems } = await shop.open(`/desk/#id=${id}`);
     const sent = sentActions(page);
     const question = page.getByLabel('Continue with an empty value');
@@ -362,7 +362,7 @@ test('hidden texts, errors and invalid fields are reported in Chinese', async ()
   await page.close();
 });
 
-test('a search ignores stray spaces and a version, and is kept when the reader returns from a result', async () => {
+test('a search ignores stray spaces and a version, and is kept when the reader returns from a result', { tags: ['extended'] }, async () => {
   const { page, problems } = await shop.open('/desk/');
   await page.getByLabel('Definition').fill('payout v1 ');
   await enter(page, 'Tag', ' bank = north ');
@@ -382,7 +382,7 @@ test('a search ignores stray spaces and a version, and is kept when the reader r
 });
 
 for (const moment of ['before', 'after']) {
-  test(`an error stays on the page if Esc closes its dialog ${moment} it arrives`, async () => {
+  test(`an error stays on the page if Esc closes its dialog ${moment} it arrives`, { tags: ['extended'] }, async () => {
     const { page } = await shop.open('/desk/#id=refund/4');
     const request = new Promise<Route>((resolve) => page.route('**/api/action?*', resolve));
     await button(page, 'Send signal').click();
@@ -405,7 +405,7 @@ for (const moment of ['before', 'after']) {
   });
 }
 
-test('on a phone, a graph fits its frame, or says that it scrolls and lets every step be reached', async () => {
+test('on a phone, a graph fits its frame, or says that it scrolls and lets every step be reached', { tags: ['extended'] }, async () => {
   const hint = 'Scroll sideways to see the whole graph';
   for (const path of ['/admin/console/#id=order/4712', '/contracts/#id=rollout/1']) {
     const { page, problems } = await shop.open(path, { viewport: PHONE });
@@ -444,7 +444,7 @@ test("a coordinator's tab shows only its own kind, and the log's tab shows all",
   await page.close();
 });
 
-test('a selected error stays selected while the page refreshes', async () => {
+test('a selected error stays selected while the page refreshes', { tags: ['extended'] }, async () => {
   const { page } = await shop.open('/mixed/#source=sagas&id=payout/9');
   const error = page.locator('.callout .message');
   await error.selectText();

@@ -69,7 +69,7 @@ for (const { view, actions, ticks, seedCount } of VIEWS) {
     assert.equal(error.bound, Object.keys(stories.en).sort().join(', '));
   });
 
-  test(`random runs of ${view} are identical on the JVM and in JavaScript`, () => {
+  test(`random runs of ${view} are identical on the JVM and in JavaScript`, { tags: ['extended'] }, () => {
     const seeds = Array.from({ length: seedCount }, (_, index) => 1 + index * 49_999_991);
     assertSameOnTheJvm(view, seeds.flatMap((seed) => randomRun(seed, actions.split(' '), ticks)));
   });

@@ -16,15 +16,15 @@ const position = (page: Page, steps: number) => page.locator(`.pg[data-position=
 const fragment = (page: Page) => new URL(page.url()).hash;
 
 const VISITORS = [
-  { language: 'en', prefix: '', visitor: { theme: 'light' } },
-  { language: 'zh', prefix: 'zh/', visitor: { theme: 'dark', phone: true } },
+  { language: 'en', prefix: '', visitor: { theme: 'light' }, tags: [] },
+  { language: 'zh', prefix: 'zh/', visitor: { theme: 'dark', phone: true }, tags: ['extended'] },
 ] as const;
 
 const pages = readPages(REPOSITORY);
 
-for (const { language, prefix, visitor } of VISITORS) {
+for (const { language, prefix, visitor, tags } of VISITORS) {
   for (const [chapter, view, id] of [['raft', 'raft', 'figure-8'], ['tcc', 'transactions', 'tcc-cancel']] as const) {
-    test(`the chapter ${chapter} shows a story's decisive frame and plays it from the start, in ${language}`, async () => {
+    test(`the chapter ${chapter} shows a story's decisive frame and plays it from the start, in ${language}`, { tags }, async () => {
       const story = storiesOfView(pages, view, language)[id];
       assert.ok(story);
       const { page, assertClean, close } = await site.open(`${prefix}${chapter}/`, visitor);
@@ -48,9 +48,9 @@ for (const { language, prefix, visitor } of VISITORS) {
 }
 
 for (const view of ['raft', 'transactions', 'resilience']) {
-  for (const { language, prefix, visitor } of VISITORS) {
+  for (const { language, prefix, visitor, tags } of VISITORS) {
     const stories = storiesOfView(pages, view, language);
-    test(`each story of ${view} plays to its end by keyboard, in ${language}`, async () => {
+    test(`each story of ${view} plays to its end by keyboard, in ${language}`, { tags }, async () => {
       const { page, assertClean, close } = await site.open(`${prefix}playground/${view}`, visitor);
       for (const [id, { intro, stages }] of Object.entries(stories)) {
         // An accessibility check is slow, and the last story of resilience shows every kind of element. Console errors accumulate.
@@ -71,7 +71,7 @@ for (const view of ['raft', 'transactions', 'resilience']) {
   }
 }
 
-test('with motion, a story plays tick by tick and stops at its end', async () => {
+test('with motion, a story plays tick by tick and stops at its end', { tags: ['extended'] }, async () => {
   const { page, assertClean, close } = await site.open('playground/transactions#story=double-charge');
   await page.emulateMedia({ reducedMotion: 'no-preference' });
   await button(page, 'Speed 1×').click();
@@ -156,7 +156,7 @@ test('the language switch keeps the run', async () => {
   await close();
 });
 
-test('the language switch and the copied link keep the stage of a story', async () => {
+test('the language switch and the copied link keep the stage of a story', { tags: ['extended'] }, async () => {
   const { page, close } = await site.open('playground/raft#story=election');
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await button(page, /^Stage 3 of 5/).click();
@@ -173,7 +173,7 @@ test('the language switch and the copied link keep the stage of a story', async 
   await close();
 });
 
-test('on a phone, a swipe that begins on a message scrolls, and a tap drops the message', async () => {
+test('on a phone, a swipe that begins on a message scrolls, and a tap drops the message', { tags: ['extended'] }, async () => {
   const { page, close } = await site.open('raft/', { phone: true, touch: true });
   const player = page.locator('[data-story="election"]');
   await player.scrollIntoViewIfNeeded();

@@ -78,7 +78,7 @@ test('a path remembers progress across pages, reloads and languages', async () =
   await close();
 });
 
-test('a goal lists what it requires in reading order, even if the stored progress is damaged', async () => {
+test('a goal lists what it requires in reading order, even if the stored progress is damaged', { tags: ['extended'] }, async () => {
   const { page, assertClean, close } = await site.open('paths', { theme: 'dark', phone: true });
   await page.evaluate(() => localStorage.setItem('quorate-progress', '{"read":'));
   await page.reload();
@@ -94,7 +94,7 @@ test('a goal lists what it requires in reading order, even if the stored progres
   await close();
 });
 
-test('a choice in one tab keeps the progress of another, and both tabs show both', async () => {
+test('a choice in one tab keeps the progress of another, and both tabs show both', { tags: ['extended'] }, async () => {
   const { page: first, close } = await site.open('paths');
   const second = await first.context().newPage();
   await second.goto(first.url());
@@ -117,7 +117,7 @@ test('a choice in one tab keeps the progress of another, and both tabs show both
   await close();
 });
 
-test('the next step of a path follows the current one, even if the reader marks nothing', async () => {
+test('the next step of a path follows the current one, even if the reader marks nothing', { tags: ['extended'] }, async () => {
   const { page, close } = await site.open('paths');
   await page.locator('.steps').getByRole('link', { name: 'Cascading failure' }).click();
   const next = page.locator('.read-next a', { hasText: 'Next on your path' });
@@ -133,7 +133,7 @@ test('the next step of a path follows the current one, even if the reader marks 
   await close();
 });
 
-test('the next step of a path survives the outline and the language switch', async () => {
+test('the next step of a path survives the outline and the language switch', { tags: ['extended'] }, async () => {
   const { page, close } = await site.open('paths');
   await page.locator('.steps').getByRole('link', { name: 'Write-ahead log' }).click();
   const next = page.locator('.read-next a').first();

@@ -19,7 +19,7 @@ const VISITORS: [string, Visitor][] = [
 
 for (const [prefix, visitor] of VISITORS) {
   for (const path of KINDS) {
-    test(`/${prefix}${path} is accessible and fits the window in the ${visitor.theme} theme`, async () => {
+    test(`/${prefix}${path} is accessible and fits the window in the ${visitor.theme} theme`, { tags: visitor.phone ? ['extended'] : [] }, async () => {
       const { page, assertClean, close } = await site.open(prefix + path, visitor);
       await page.waitForFunction(() => !document.querySelector('.diagram pre'));
       assert.ok(

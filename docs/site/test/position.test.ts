@@ -53,7 +53,7 @@ for (const chapter of readPages(REPOSITORY).values()) {
   if (Object.keys(storiesOfPage(chapter.en)).length === 0) continue;
   for (const language of LANGUAGES) {
     const address = localized(chapter.route, language);
-    test(`a link to any heading of ${address} shows it at the top`, async () => {
+    test(`a link to any heading of ${address} shows it at the top`, { tags: ['extended'] }, async () => {
       // Backwards, so that each player first loads while it is above the heading, and pushes it down.
       const anchors = chapter[language].sections.map(({ anchor }) => anchor).reverse();
       const { page, problems, close } = await site.open(`${address.slice(1)}#${anchors[0]}`, { phone: language === 'zh' });
@@ -67,7 +67,7 @@ for (const chapter of readPages(REPOSITORY).values()) {
   }
 }
 
-test('a heading below a player stays at the top of a new page, until the reader unfolds the story above it', async () => {
+test('a heading below a player stays at the top of a new page, until the reader unfolds the story above it', { tags: ['extended'] }, async () => {
   const { page, close } = await site.open('raft/#log-replication');
   await assertAtTop(page, 'log-replication');
   const before = await page.evaluate(() => scrollY);
@@ -81,7 +81,7 @@ for (const [path, anchor, twin] of [
   ['raft/#definition', 'log-replication', '日志复制'],
   ['symptoms', 'resilience', '弹性调用'],
 ] as const) {
-  test(`the language switch keeps the section of /${path} that the reader has scrolled to`, async () => {
+  test(`the language switch keeps the section of /${path} that the reader has scrolled to`, { tags: ['extended'] }, async () => {
     const { page, problems, close } = await site.open(path);
     await settle(page);
     await page.locator(`[id="${anchor}"]`).evaluate((heading) => heading.scrollIntoView());
@@ -94,7 +94,7 @@ for (const [path, anchor, twin] of [
   });
 }
 
-test('the language switch keeps the selection and the position of a page without sections', async () => {
+test('the language switch keeps the selection and the position of a page without sections', { tags: ['extended'] }, async () => {
   const { page, close } = await site.open('tags#tag=transactions');
   await page.getByRole('button', { name: 'Transactions', pressed: true }).waitFor();
   await settle(page);
@@ -110,7 +110,7 @@ for (const [way, leave] of [
   ['another section', (page: Page) => follow(page, 'definition')],
   ['a page outside the book', (page: Page) => page.goto(`${site.url}logo.svg`)],
 ] as const) {
-  test(`the back button returns from ${way} to the same place below the players`, async () => {
+  test(`the back button returns from ${way} to the same place below the players`, { tags: ['extended'] }, async () => {
     const { page, close } = await site.open('resilience/');
     for (const player of await page.locator('.story-player').all()) {
       await player.scrollIntoViewIfNeeded();
@@ -129,7 +129,7 @@ for (const [way, leave] of [
   });
 }
 
-test('on a phone, a typed anchor lands below the top bar, and the language switch keeps the section', async () => {
+test('on a phone, a typed anchor lands below the top bar, and the language switch keeps the section', { tags: ['extended'] }, async () => {
   const { page, close } = await site.open('raft/#definition', { phone: true });
   await settle(page);
   await page.evaluate(async () => {

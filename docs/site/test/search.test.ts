@@ -14,7 +14,7 @@ after(site.close);
 const pages = readPages(REPOSITORY);
 
 for (const language of LANGUAGES) {
-  test(`${language}: the section that answers a query is among the first three results`, async (t) => {
+  test(`${language}: the section that answers a query is among the first three results`, { tags: ['extended'] }, async (t) => {
     const tab = await site.open(localized('/tags', language).slice(1), { theme: language === 'en' ? 'light' : 'dark' });
     await tab.page.click('.search-button');
     await tab.page.getByRole('combobox').fill('raft');

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A default run can replace its stored result, unless it was measured under bad conditions. */
-@Tag("integration")
+@Tag("extended")
 final class PublishingTest {
   private static final long SECOND = 1_000_000_000;
 

@@ -48,7 +48,7 @@ final class SagaScenarioTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void the_list_reports_its_commits_per_item() throws Exception {
     Benchmark ours =
         SagaScenario.LIST.benchmark(true).only(each -> each.name().endsWith("64: Quorate"));
@@ -62,7 +62,7 @@ final class SagaScenarioTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void the_hot_key_accounts_for_every_order_and_the_page_omits_other_versions() throws Exception {
     String ours = "3 replicas: Quorate";
     Benchmark both =

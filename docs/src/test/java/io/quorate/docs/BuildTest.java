@@ -2,6 +2,7 @@ package io.quorate.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,7 +54,25 @@ final class BuildTest {
             TextRules.all().stream()
                 .filter(text -> text.name().endsWith(".java") && !text.name().startsWith("docs/"))
                 .flatMap(text -> matches(text.text(), "@Tag\\(\"(.*?)\"").stream()))
-        .allMatch(
-            tag -> tag.matches("integration|containers|long|compatibility|clusters|repeat|scaled"));
+        .allMatch(tag ->
+            tag.matches(
+                "integration|containers|extended|long|compatibility|clusters|repeat|scaled"));
+  }
+
+  @Test
+  void the_default_long_run_covers_every_folder_with_tests_of_its_tiers() {
+    String script = read(".ci/long");
+    List<String> covered = new ArrayList<>();
+    for (String module : matches(script, "(?m)^all=\\((.*)\\)$").getFirst().split(" ")) {
+      List<String> folders = matches(script, "(?m)^  " + module + "[ )].* echo (.*) ;;$");
+      covered.addAll(List.of((folders.isEmpty() ? module : folders.getFirst()).split(" ")));
+    }
+
+    assertThat(TextRules.all())
+        .filteredOn(text -> text.name().matches("(?!examples/).*/src/test/.*\\.java"))
+        .filteredOn(text -> !matches(text.text(), "@Tag\\(\"(extended|long|scaled)").isEmpty())
+        .map(text -> text.name().replaceFirst("/src/test/.*", ""))
+        .isNotEmpty()
+        .isSubsetOf(covered);
   }
 }

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Configuration reloads and upstream crashes under a load of 2,000 requests per second. */
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 @Tag("scaled")
 class LiveChangeTest {
   private static final int CHANGES = Scaled.count(20, 100);

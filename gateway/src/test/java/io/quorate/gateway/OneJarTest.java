@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Raft, the registry and the gateway without gRPC's service files for resolvers and balancers. An
  * application in one jar keeps one file of each name, which depends on the order of its libraries.
  */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 class OneJarTest {
   @TempDir Path files;

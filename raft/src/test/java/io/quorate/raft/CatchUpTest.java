@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Measures what a leader sends to a follower whose entries are partly evicted from its cache. */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 final class CatchUpTest {
   private final AtomicLong sentBytes = new AtomicLong();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A state of 100 MiB, to which 80 MiB of commands are applied after a snapshot. */
-@Tag("integration")
+@Tag("extended")
 @Timeout(600)
 class SnapshotThresholdTest {
   private static final byte[] MEBIBYTE = new byte[1 << 20];

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@link ConfigScenarios} on the installed etcd. */
-@Tag("integration")
+@Tag("extended")
 final class InstalledConfigTest extends ConfigScenarios {
   InstalledConfigTest(@TempDir Path directory) throws IOException {
     super(World.Kind.INSTALLED, directory);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@link HealthyEtcdScenarios} on the installed etcd. */
-@Tag("integration")
+@Tag("extended")
 final class InstalledHealthyEtcdTest extends HealthyEtcdScenarios {
   private static InstalledEtcd etcd;
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@link LayoutScenarios} on the installed etcd. */
-@Tag("integration")
+@Tag("extended")
 final class InstalledLayoutTest extends LayoutScenarios {
   InstalledLayoutTest(@TempDir Path directory) throws IOException {
     super(World.Kind.INSTALLED, directory);

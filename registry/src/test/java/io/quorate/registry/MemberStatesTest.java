@@ -152,7 +152,7 @@ class MemberStatesTest {
 
   @ParameterizedTest
   @MethodSource("combinations")
-  @Tag("integration")
+  @Tag("extended")
   void a_new_process_uses_the_cluster_of_a_majority_or_of_all_responses(List<Kind> kinds) {
     become(kinds.toArray(Kind[]::new));
     int foreign = Collections.frequency(kinds, Kind.FOREIGN);

@@ -42,7 +42,7 @@ class AdaptiveLimitTest {
   }
 
   /** Calls take ten times as long for a while. */
-  @Tag("integration")
+  @Tag("extended")
   @Tag("scaled")
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
@@ -93,7 +93,7 @@ class AdaptiveLimitTest {
     assertThat(limit.current()).isEqualTo(1_000);
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @Tag("scaled")
   @ParameterizedTest(name = "load {0}")
   @ValueSource(doubles = {1.5, 3, 10})
@@ -111,7 +111,7 @@ class AdaptiveLimitTest {
   @Tag("scaled")
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @Tag("integration")
+  @Tag("extended")
   void goodput_recovers_after_a_slowdown_that_causes_timeouts(long seed) {
     SimWorld world = new SimWorld(seed);
     SimulatedService service = service(world, WORK.multipliedBy(20));
@@ -127,7 +127,7 @@ class AdaptiveLimitTest {
 
   /** One call in seven exceeds its timeout regardless of the concurrency. */
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void tail_latency_timeouts_do_not_collapse_the_limit() {
     SimWorld world = new SimWorld(3);
     SimulatedService service = service(world, WORK.multipliedBy(2));
@@ -171,7 +171,7 @@ class AdaptiveLimitTest {
     return ratios;
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @Tag("scaled")
   @ParameterizedTest(name = "{0} calls a second, {1} over quota")
   @CsvSource({

@@ -58,7 +58,7 @@ class ConcurrencyGateTest {
   }
 
   /** Three times as many calls as the service can handle, a tenth of them critical. */
-  @Tag("integration")
+  @Tag("extended")
   @Tag("scaled")
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")

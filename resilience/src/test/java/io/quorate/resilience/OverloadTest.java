@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Real servers with more calls than they can handle, in virtual time. */
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 class OverloadTest {
   private static final Duration FAST = Duration.ofMillis(10);
   private static final Duration SLOW = FAST.multipliedBy(10);

@@ -35,7 +35,7 @@ import redis.clients.jedis.Jedis;
  * Runs concurrent requests in virtual time against an installed Redis that is slow, stalls,
  * restarts empty or turns read-only. Time advances only when every request has ended or waits.
  */
-@Tag("integration")
+@Tag("extended")
 @Tag("scaled")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RedisFaultsTest {

@@ -176,7 +176,7 @@ class ServerLimitTest {
   }
 
   /** Without a budget, three layers with three attempts each would turn one call into 27. */
-  @Tag("integration")
+  @Tag("extended")
   @Test
   void layers_of_retries_do_not_multiply() throws Exception {
     AtomicInteger load = new AtomicInteger();

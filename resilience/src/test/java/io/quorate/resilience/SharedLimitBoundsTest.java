@@ -18,7 +18,7 @@ import redis.clients.jedis.RedisClient;
 
 /** The real scripts on an installed Redis, whose clock is replaced by the test's. */
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 class SharedLimitBoundsTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final int REQUESTS = 4_000;

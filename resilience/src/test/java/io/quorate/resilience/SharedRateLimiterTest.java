@@ -22,7 +22,7 @@ import redis.clients.jedis.RedisClient;
 
 /** One limit for several clients of an installed Redis. */
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 class SharedRateLimiterTest {
   static final int RATE = 200;
   static final int BURST = 20;

@@ -85,6 +85,7 @@ final class ExhaustedPoolTest {
                 .build()));
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @CsvSource({"POSTGRES", "MYSQL"})
   void every_caller_starts_its_saga_and_reads_its_outcome(String product) throws Exception {

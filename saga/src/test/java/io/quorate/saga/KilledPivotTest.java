@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A coordinator is killed while its pivots are in flight. One has paid behind the barrier, and 20
  * are invalid. After the restart, all of them refuse before they reach the barrier.
  */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 final class KilledPivotTest {
   private static final TxId PAID = new TxId("paid");

@@ -4,7 +4,7 @@ import io.quorate.harness.MySql;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 
-@Tag("integration")
+@Tag("extended")
 final class MySqlSignalTest extends SignalTest {
   @Override
   String newDatabase() throws SQLException {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Correct programs always recognize their own barrier rows, and are never parked for sharing an ID.
  * Every call loses its first response, so that its repeat meets the row that it has written.
  */
-@Tag("integration")
+@Tag("extended")
 @ParameterizedClass
 @ValueSource(strings = {"postgresql", "mysql"})
 final class OwnBarrierRowsTest extends Running {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** All {@link Recipes} on two replicas with a short retention, one of which crashes. */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 final class RecipesOnReplicasTest {
   private static final int ROWS = 2_500;

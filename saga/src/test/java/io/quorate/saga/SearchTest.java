@@ -54,7 +54,7 @@ class SearchTest {
     }
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @ParameterizedTest
   @EnumSource
   void a_database_finds_every_match_once_and_in_order(TagsTest.Database database) throws Exception {
@@ -63,7 +63,7 @@ class SearchTest {
     }
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @ParameterizedTest
   @EnumSource
   void innodb_finds_every_match_once_and_in_order(MySql.Product product) throws Exception {
@@ -72,7 +72,7 @@ class SearchTest {
     }
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @Test
   void every_search_passes_the_firewall_of_druid() throws Exception {
     try (var druid = new DruidPool()) {

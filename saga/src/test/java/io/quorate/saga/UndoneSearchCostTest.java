@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Counts the statements that find 50 undone sagas among those of six days, on PostgreSQL. */
-@Tag("integration")
+@Tag("extended")
 @Tag("scaled")
 @Timeout(1800)
 class UndoneSearchCostTest {

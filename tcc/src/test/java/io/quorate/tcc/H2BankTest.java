@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the participant scenarios on H2, with the isolation level set in the JDBC URL. */
-@Tag("integration")
+@Tag("extended")
 final class H2BankTest extends BankScenarios {
   @Override
   Bank open(String name, String isolation) throws SQLException {

@@ -6,7 +6,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 
 /** TCC coordinators as equal replicas with their log on MySQL. */
-@Tag("integration")
+@Tag("extended")
 final class MySqlReplicasTest extends TccReplicasTest {
   @Override
   DataSource newLogDatabase() throws SQLException {

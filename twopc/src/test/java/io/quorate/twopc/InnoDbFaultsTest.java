@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the cases in which MySQL, MariaDB or their drivers deviate from the usual XA behaviour. */
-@Tag("integration")
+@Tag("extended")
 @ParameterizedClass
 @EnumSource(MySql.Product.class)
 @Timeout(300)

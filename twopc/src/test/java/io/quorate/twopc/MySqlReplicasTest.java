@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two-phase coordinators with their log on MySQL. */
-@Tag("integration")
+@Tag("extended")
 final class MySqlReplicasTest extends TwoPhaseReplicasTest {
   @Override
   DataSource newLogDatabase() throws SQLException {

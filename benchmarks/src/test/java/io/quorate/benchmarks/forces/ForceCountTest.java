@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 final class ForceCountTest {
   private static final Benchmark BENCHMARK =
       new Benchmark(

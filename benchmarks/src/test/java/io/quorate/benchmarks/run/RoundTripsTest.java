@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 final class RoundTripsTest {
   @Test
   void relay_delivers_in_order_and_forwards_a_half_close_in_each_direction() throws Exception {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 final class ServersTest {
   @Test
   void each_of_two_databases_has_its_own_server_behind_a_relay(@TempDir Path work)

@@ -36,7 +36,7 @@ import tools.jackson.databind.JsonNode;
 
 /** End-to-end tests with real processes and subjects whose behaviour is known. */
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 final class SideBySideTest {
   private static final SubjectSpec SHORT =
       SubjectSpec.ours("short", TrialSubjects.Pause.class, Map.of("micros", "500"));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * current build, and on the jars of the other version.
  */
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 final class TwoVersionsTest {
   @TempDir Path work;
 

@@ -37,7 +37,7 @@ import org.postgresql.ds.PGSimpleDataSource;
   "INV-tx-H",
   "INV-tx-I"
 })
-@Tag("integration")
+@Tag("extended")
 final class PlaceOrderCrashTest {
   private static final Order ORDER = Order.newBuilder().setId("order-1").build();
 

@@ -83,7 +83,7 @@ class LabsTest {
   /** The first line of each patch is the diagnosis that it must get. */
   @ParameterizedTest
   @MethodSource("labs")
-  @Tag("integration")
+  @Tag("extended")
   void wrong_repairs_fail(Lab<?> lab) throws Exception {
     List<Path> patches;
     try (Stream<Path> files = Files.list(MODULE.resolve("src/test/resources/repairs"))) {
@@ -156,14 +156,14 @@ class LabsTest {
         "tcc | refused.contains(order) | !refused.isEmpty() | reserve(order-3, 8) -> refused",
         "resilience | BACKOFF_MILLIS = 100 | BACKOFF_MILLIS = 30_000 | at most 4000"
       })
-  @Tag("integration")
+  @Tag("extended")
   void a_spoiled_solution_fails(String name, String before, String after, String explanation)
       throws Exception {
     assertThat(run(editedSolution(name, before, after), 1)).contains(explanation);
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void a_try_after_its_confirm_may_be_refused() throws Exception {
     Lab<?> lab =
         editedSolution(
@@ -174,7 +174,7 @@ class LabsTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void a_forgotten_refusal_is_shown_by_its_shortest_history() throws Exception {
     assertThat(run(editedSolution("tcc", "refused.add(order);", ""), 1).lines())
         .filteredOn(line -> line.contains(" -> "))

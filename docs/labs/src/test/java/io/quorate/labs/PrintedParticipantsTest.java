@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The participants that the book prints get late and repeated calls, with no barrier but their own.
  */
-@Tag("integration")
+@Tag("extended")
 class PrintedParticipantsTest {
   private static final Path EXAMPLES = Path.of(System.getProperty("quorate.root"), "examples");
 

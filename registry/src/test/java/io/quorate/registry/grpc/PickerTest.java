@@ -156,7 +156,7 @@ class PickerTest {
     }
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @ParameterizedTest(name = "{0} callers")
   @ValueSource(ints = {1, 2, 4, 16, 64, 500})
   void traffic_is_proportional_to_the_weights(int callers) {

@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
 /** The billing run of the guide to batches, which shares a default pool with customers' orders. */
-@Tag("integration")
+@Tag("extended")
 @Tag("scaled")
 class BillingRunTest {
   record Bill(String month, int customer) {}

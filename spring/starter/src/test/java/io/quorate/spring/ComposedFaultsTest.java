@@ -147,7 +147,7 @@ final class ComposedFaultsTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void guarded_outcomes_agree_with_the_participant() throws Exception {
     check(300);
   }
@@ -159,7 +159,7 @@ final class ComposedFaultsTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void the_same_faults_mislead_unchecked_steps() throws Exception {
     assertThat(run(300, false)).anyMatch(Result::isWrong);
   }

@@ -87,6 +87,7 @@ class DataSourcesTest {
   }
 
   /** The saga's step needs a connection of the application's pool, too. */
+  @Tag("extended")
   @Test
   void two_hundred_checkouts_finish_on_ten_connections_with_open_in_view() {
     var context =

@@ -40,7 +40,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The log's database user is rotated or loses a privilege, with and without the starter. */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 class DatabaseUsersTest {
   private static final AtomicInteger NAMES = new AtomicInteger();

@@ -359,6 +359,7 @@ class DefaultCheckTest {
     assertEnds(optional, order, order.program().ifOptional);
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @MethodSource("orders")
   void with_receipts_no_outcome_is_wrong(Order order) {

@@ -21,7 +21,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
 
 /** An application starts in a JVM that lacks the libraries which the starter treats as optional. */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 class OptionalLibrariesTest {
   private static final String TEST_ONLY =

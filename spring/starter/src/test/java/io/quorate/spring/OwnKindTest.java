@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.Bean;
 
 /** The starter's three coordinators share one log, and each knows only its own kind. */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 class OwnKindTest {
   private static final Duration PATIENCE = Duration.ofMinutes(4);

@@ -57,7 +57,7 @@ import org.springframework.context.annotation.Configuration;
  * in virtual time, and compares each outcome with the provider's ledger. {@code -Dquorate.seed}
  * replays one seed.
  */
-@Tag("integration")
+@Tag("extended")
 @Timeout(1_800)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ProviderFaultsTest {

@@ -193,6 +193,7 @@ class SystemTest {
     return Applications.send(gateway, "/orders/" + id + "/" + item, "", Map.of()).statusCode();
   }
 
+  @Tag("extended")
   @Test
   void sixty_concurrent_orders_for_a_slow_participant_are_all_done() throws Exception {
     start();

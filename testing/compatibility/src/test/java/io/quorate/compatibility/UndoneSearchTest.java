@@ -171,7 +171,7 @@ final class UndoneSearchTest {
     return ids;
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @ParameterizedTest
   @EnumSource
   void it_matches_exactly_the_undone_sagas_with_any_filter_and_page_size(Backend backend)

@@ -14,9 +14,11 @@ import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.jpa.HibernatePersistenceConfiguration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The barrier in a transaction of plain Hibernate, which writes its entities at the commit. */
+@Tag("extended")
 final class HibernateTest extends FrameworkContract {
   @AutoClose private final HikariDataSource pool = new HikariDataSource();
   @AutoClose private final SessionFactory sessions;

@@ -22,9 +22,11 @@ import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The barrier in a transaction of Micronaut Data JDBC. */
+@Tag("extended")
 final class MicronautTest extends FrameworkContract {
   @AutoClose
   private final ApplicationContext context =

@@ -44,6 +44,7 @@ final class PostgresTest {
         .environment(Map.of("PATH", directory + ":" + System.getenv("PATH")));
   }
 
+  @Tag("extended")
   @Test
   void it_starts_without_user_namespaces_in_a_locale_that_is_not_installed() throws IOException {
     assumeTrue(!USER.equals("root") || Installed.find("setpriv").isPresent(), "root needs setpriv");
@@ -59,6 +60,7 @@ final class PostgresTest {
         .isEqualTo("rwx------");
   }
 
+  @Tag("extended")
   @Test
   void it_starts_without_user_namespaces_from_binaries_in_a_private_folder() throws IOException {
     serverWithFailing("unshare")

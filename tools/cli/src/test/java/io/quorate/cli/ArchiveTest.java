@@ -184,6 +184,7 @@ final class ArchiveTest {
     assertThat(cache.resolve("gateway.jsa")).isNotEmptyFile();
   }
 
+  @Tag("extended")
   @Test
   void the_demo_runs() throws IOException {
     assertThat(quorate("demo", "--headless", "--orders=100", "--no-kill").runSuccessfully())

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The generator in {@code tools/notices}, run on a small Maven repository. */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 final class NoticesTest {
   @TempDir Path directory;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The participants of {@code examples/polyglot} pass {@code quorate participant check}. */
-@Tag("integration")
+@Tag("extended")
 @Timeout(300)
 final class PolyglotTest {
   private static final Path EXAMPLE =

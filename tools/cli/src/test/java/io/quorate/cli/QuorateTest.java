@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** All commands behave alike. Each case starts a JVM, because the tools end theirs. */
 @Timeout(300)
-@Tag("integration")
+@Tag("extended")
 final class QuorateTest {
   @TempDir Path directory;
 

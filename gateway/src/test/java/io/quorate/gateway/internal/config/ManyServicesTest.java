@@ -181,7 +181,7 @@ class ManyServicesTest {
     await().until(() -> heapBytes() > 0 && replaced.refersTo(null));
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void two_hundred_services_with_a_large_model_hold_at_most_50_mb(int versions) throws Exception {
@@ -219,7 +219,7 @@ class ManyServicesTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void the_heap_stays_level_through_a_thousand_reloads_with_changing_descriptors()
       throws Exception {
     GatewayFile file = inOneSet(1, 100);

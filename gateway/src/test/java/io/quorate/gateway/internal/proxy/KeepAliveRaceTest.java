@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * turn of an event loop to interfere, so the test provokes that for many upstreams.
  */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("integration")
+@Tag("extended")
 class KeepAliveRaceTest {
   private static final int UPSTREAMS = 48;
   private static final int ROUNDS = 5;

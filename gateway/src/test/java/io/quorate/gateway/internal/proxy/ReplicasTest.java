@@ -192,7 +192,7 @@ class ReplicasTest {
     }
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @ParameterizedTest(name = "over {0} of 3")
   @ValueSource(ints = {1, 3})
   @SuppressWarnings("try")

@@ -36,7 +36,7 @@ class ServiceConnectionsTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void a_silent_connection_to_one_server_of_two_is_replaced() throws Exception {
     try (Subscriptions first = new Subscriptions(100);
         Subscriptions second = new Subscriptions(100);
@@ -58,7 +58,7 @@ class ServiceConnectionsTest {
 
   /** The server would close the connection at the fourth PING. */
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void a_slow_method_ends_no_stream() throws Exception {
     try (Subscriptions service = new Subscriptions(100);
         Site site = new Site(files)) {

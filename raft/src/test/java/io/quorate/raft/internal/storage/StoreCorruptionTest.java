@@ -214,7 +214,7 @@ class StoreCorruptionTest {
     assertThat(StoreWorld.logOf(whole.group(1))).isEqualTo(world.group(1).log);
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @Tag("scaled")
   @Test
   void corruption_of_any_byte_never_loses_the_hard_state_or_silently_changes_the_log()

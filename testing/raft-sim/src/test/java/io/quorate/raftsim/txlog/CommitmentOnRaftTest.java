@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * enabled with {@code -Dquorate.branches=3}.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("integration")
+@Tag("extended")
 final class CommitmentOnRaftTest {
   private static final int BRANCHES_MAX = Integer.getInteger("quorate.branches", 2);
 

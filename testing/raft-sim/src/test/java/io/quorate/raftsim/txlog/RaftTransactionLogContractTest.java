@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Runs the transaction log contract tests against a three-node Raft group with real fsyncs. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("integration")
+@Tag("extended")
 final class RaftTransactionLogContractTest extends TransactionLogContract {
   @TempDir Path root;
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** The barrier on the installed MariaDB. */
-@Tag("integration")
+@Tag("extended")
 final class MariaDbBarrierTest extends InnoDbBarrier {
   private static String url;
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** The barrier on the installed MySQL. */
-@Tag("integration")
+@Tag("extended")
 final class MySqlBarrierTest extends InnoDbBarrier {
   private static String url;
 

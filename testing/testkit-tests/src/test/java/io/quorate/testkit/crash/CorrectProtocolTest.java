@@ -33,7 +33,7 @@ final class CorrectProtocolTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void three_branches_in_a_row_survive_every_pair_of_faults() {
     CrashReport report = of(ToyProtocol.chain("a", "b", "c")).exhaust();
     assertThat(report.runs()).isGreaterThan(3_000);
@@ -52,7 +52,7 @@ final class CorrectProtocolTest {
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @Test
   void parallel_branches_survive_in_every_order() {
     CrashReport report = of(ToyProtocol.parallel("a", "b")).exhaust();
@@ -60,7 +60,7 @@ final class CorrectProtocolTest {
     assertThat(report.runs()).isGreaterThan(5_000);
   }
 
-  @Tag("integration")
+  @Tag("extended")
   @Test
   void a_two_phase_protocol_survives_faults() {
     CrashReport report = of(ToyProtocol.reserving("a", "b")).twoPhase(true).crashesMax(1).exhaust();
@@ -75,7 +75,7 @@ final class CorrectProtocolTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("extended")
   void a_deadline_races_with_responses_and_outages() {
     CrashReport report = of(ToyProtocol.chain("a", "b").deadline(Duration.ofMillis(70))).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");

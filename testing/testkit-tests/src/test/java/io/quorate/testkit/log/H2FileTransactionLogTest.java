@@ -7,7 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The transaction log contract on H2 in a file, which loses what was not fsynced when it crashes.
  */
-@Tag("integration")
+@Tag("extended")
 final class H2FileTransactionLogTest extends TransactionLogContract {
   @TempDir Path folder;
 

@@ -118,6 +118,7 @@ final class MigrationToolsTest {
     }
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @EnumSource
   void a_tool_creates_the_tables_on_mysql(Tool tool) throws Exception {

@@ -2,7 +2,7 @@ package io.quorate.testkit.log;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("integration")
+@Tag("extended")
 final class MySqlLogCostTest extends LogCostTest {
   @Override
   MeteredDatabase.Server server() {
