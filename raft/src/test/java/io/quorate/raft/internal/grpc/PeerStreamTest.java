@@ -241,7 +241,7 @@ class PeerStreamTest {
               ended.complete(status);
             }
           },
-          new Handshake("c", 2, 3, 3, false).requestHeaders(1));
+          headersFrom(2));
       call.request(2);
       SnapshotMark mark = new SnapshotMark(1, 1, Membership.of(1, 2));
       call.sendMessage(
@@ -258,7 +258,7 @@ class PeerStreamTest {
   @Test
   void a_client_with_missing_or_invalid_handshake_headers_is_rejected() throws Exception {
     GrpcTransport one = start(Map.of(), Duration.ofSeconds(5));
-    Metadata good = new Handshake("c", 2, 3, 3, false).requestHeaders(1);
+    Metadata good = headersFrom(2);
     assertThat(refusal(one, new Metadata())).isEqualTo(PeerRefusal.MALFORMED);
     for (Metadata.Key<String> key : List.of(Wire.FROM, Wire.TO, Wire.VERSION)) {
       for (String wrong : List.of("0", "-1", "99999999999999999999")) {
@@ -269,7 +269,7 @@ class PeerStreamTest {
         assertThat(refusal(one, headers)).as(key + "=" + wrong).isEqualTo(PeerRefusal.MALFORMED);
       }
     }
-    assertThat(refusal(one, new Handshake("c", 1, 3, 3, false).requestHeaders(1)))
+    assertThat(refusal(one, headersFrom(1)))
         .as("the client claims the server's own node ID")
         .isEqualTo(PeerRefusal.CERTIFICATE);
   }
@@ -283,7 +283,7 @@ class PeerStreamTest {
 
   private static Status status(GrpcTransport of, byte[] frame) throws Exception {
     CompletableFuture<Status> status = new CompletableFuture<>();
-    Metadata headers = new Handshake("c", 2, 3, 3, false).requestHeaders(1);
+    Metadata headers = headersFrom(2);
     stream(of, headers, frame, (end, trailers) -> status.complete(end));
     return status.get();
   }
@@ -330,5 +330,10 @@ class PeerStreamTest {
     public void write(int value) {
       target.put((byte) value);
     }
+  }
+
+  /** Returns the headers with which a node of this release calls node 1. */
+  private static Metadata headersFrom(long node) {
+    return new Handshake("c", node, Wire.VERSION_MIN, Wire.VERSION_MAX, false).requestHeaders(1);
   }
 }
