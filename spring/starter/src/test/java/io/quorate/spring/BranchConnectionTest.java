@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
+import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.Step;
+import io.quorate.saga.TestSagas;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +48,18 @@ class BranchConnectionTest {
     /** The number of statements until a switchover begins. */
     int accepted = Integer.MAX_VALUE;
 
+    boolean isFull;
+    boolean losesCommit;
+
     @Override
     public Connection getConnection() throws SQLException {
-      Connection real = super.getConnection();
       if (!Thread.currentThread().equals(test)) {
-        return real;
+        return super.getConnection();
       }
+      if (isFull) {
+        throw new SQLTransientConnectionException("no connection is available");
+      }
+      Connection real = super.getConnection();
       return (Connection)
           Proxy.newProxyInstance(
               getClass().getClassLoader(),
@@ -56,6 +68,10 @@ class BranchConnectionTest {
                 calls.add(method.getName());
                 if (SENDING.contains(method.getName()) && accepted-- <= 0) {
                   throw new SQLException("all queries have been blocked", "HY000", 4094);
+                }
+                if (losesCommit && method.getName().equals("commit")) {
+                  real.commit();
+                  throw new SQLException("connection reset", "08006");
                 }
                 try {
                   return method.invoke(real, arguments);
@@ -80,6 +96,14 @@ class BranchConnectionTest {
         throw new Refusal("sold out");
       }
       jdbc.update("insert into hold values (?)", items);
+    }
+
+    @Branch(Phase.TRY)
+    public void buy(BranchRef ref, int items) {
+      jdbc.update("insert into hold values (?)", items);
+      if (items > 10) {
+        throw new IllegalArgumentException("sold out");
+      }
     }
 
     @Branch(Phase.CANCEL)
@@ -136,6 +160,34 @@ class BranchConnectionTest {
 
     assertThatThrownBy(() -> stock.hold(ref(Phase.TRY), 1)).hasMessage("sold out");
     assertThat(count("hold")).isZero();
+  }
+
+  @Test
+  void a_full_pool_leaves_no_doubt_about_a_pivot() {
+    database.isFull = true;
+
+    assertThat(buy(11, IllegalArgumentException.class)).isInstanceOf(Outcome.Undone.class);
+  }
+
+  @Test
+  void a_lost_commit_refuses_no_pivot() {
+    database.losesCommit = true;
+
+    assertThat(buy(1, RuntimeException.class)).isInstanceOf(Outcome.Done.class);
+    assertThat(count("hold")).isOne();
+  }
+
+  /** Runs a pivot with the default check, whose database recovers after the first attempt. */
+  private Outcome<?> buy(int items, Class<? extends Exception> refusal) {
+    var buy = Step.on(String.class).pivot("buy", (call, _) -> stock.buy(call.branch(), items));
+    var saga = SagaDefinition.named("order", 1, String.class).then(buy.failOn(refusal)).build();
+    try (var sagas = TestSagas.open(saga)) {
+      assertThat(sagas.run(saga, new TxId("a"), "lamp")).isInstanceOf(Outcome.Pending.class);
+      database.isFull = false;
+      database.losesCommit = false;
+      sagas.advance(Duration.ofMinutes(1));
+      return sagas.outcome(new TxId("a"));
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.quorate.core.internal.tx.protocol;
 
 import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
   /** The default retry window of a step or participant. */
   public static final Duration RETRY_WINDOW = Duration.ofMinutes(1);
+
+  /** From this attempt on, a call counts as stuck; by default, after about half a minute. */
+  public static final int STUCK_ATTEMPTS = 10;
 
   /** The initial state, before any call has returned. */
   public static final Deferral NONE = new Deferral(null, 0, false);
@@ -66,6 +70,16 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
   /** Whether there were calls, and all were rejected before they were sent. */
   public boolean isUnsent() {
     return since != null && !wasSent;
+  }
+
+  /**
+   * Returns the reference that observers get for a call whose series has outlasted its retry
+   * window. They recognize a stuck call by its attempt, which a series does not raise.
+   */
+  public BranchRef asStuck(BranchRef ref) {
+    int attempt = Math.max(repeats, STUCK_ATTEMPTS);
+    return new BranchRef(
+        ref.tx(), ref.branch(), ref.phase(), attempt, ref.epoch(), ref.startedAt());
   }
 
   /** Returns the backoff before the next call, or {@code null} if the retry window has expired. */

@@ -114,7 +114,7 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
       }
       response = RecordedResponse.of(stepRequest, received);
     } catch (IOException | RuntimeException failed) {
-      RuntimeException unavailable = stepRequest.unavailable(failed, call.sends() > 0);
+      RuntimeException unavailable = stepRequest.unavailable(failed, call.mayHaveApplied());
       if (Thread.currentThread().isInterrupted()
           || (failed instanceof RuntimeException other && !guard.isUnavailable(other))) {
         throw failed;
