@@ -45,6 +45,10 @@ public final class ByteService implements AutoCloseable {
     return ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
   }
 
+  public int port() {
+    return server.getPort();
+  }
+
   public Stub stub() {
     return new Stub(channel, CallOptions.DEFAULT);
   }
