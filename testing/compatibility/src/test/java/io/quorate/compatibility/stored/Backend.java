@@ -89,14 +89,23 @@ public enum Backend {
 
   /** Opens the file log with a given wall clock. Its small segments make checkpoints frequent. */
   public static TransactionLog fileLog(Fixture fixture, InstantSource clock) throws IOException {
+    return fileLog(fixture, Ticker.system(), clock);
+  }
+
+  /** Opens the file log of a writer whose time passes with this ticker. */
+  public static TransactionLog fileLog(Fixture fixture, Ticker ticker) throws IOException {
+    return fileLog(fixture, ticker, () -> WRITTEN);
+  }
+
+  private static TransactionLog fileLog(Fixture fixture, Ticker ticker, InstantSource clock)
+      throws IOException {
     var config =
         FileLogConfig.defaults()
             .withWal(WalConfig.defaults().segmentBytes(16 << 10))
             .withCheckpointBytes(32 << 10)
             .withRetention(FOREVER);
     var wal = WriteAheadLog.open(fixture.directory.resolve("log"), config.wal());
-    return FileTransactionLog.open(
-        wal, "log", config, Ticker.system(), clock, Thread::startVirtualThread);
+    return FileTransactionLog.open(wal, "log", config, ticker, clock, Thread::startVirtualThread);
   }
 
   /** Returns the barrier for this database. */

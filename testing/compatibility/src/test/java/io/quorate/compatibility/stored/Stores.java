@@ -41,6 +41,7 @@ import io.quorate.compatibility.stored.transactions.SagaStore;
 import io.quorate.compatibility.stored.transactions.SettlingSagas;
 import io.quorate.compatibility.stored.transactions.TccStore;
 import io.quorate.compatibility.stored.transactions.TwoPhaseStore;
+import io.quorate.compatibility.stored.transactions.UnsentPayout;
 import io.quorate.compatibility.stored.transactions.WaitingSagaStore;
 import io.quorate.compatibility.stored.transactions.Waits;
 import io.quorate.compatibility.stored.transactions.Wal;
@@ -120,6 +121,7 @@ final class Stores {
       case "sagas" -> new SagaStore(backend);
       case "tcc" -> new TccStore(backend);
       case "two-phase" -> new TwoPhaseStore(backend);
+      case "unsent-payout" -> new UnsentPayout();
       case "waiting-sagas" -> new WaitingSagaStore(backend);
       case "waits" -> new Waits(backend);
 
