@@ -27,13 +27,13 @@ record Bank(RestClient http) {
   }
 
   private Verdict send(StepContext call, Payout payout) {
-    var instruction = new Instruction(call.tx().value(), payout.seller(), payout.cents());
+    var instruction = new Instruction(call.key(), payout.seller(), payout.cents());
     var response = http.post().uri("/transfers").body(instruction).retrieve();
     return verdictOf(requireNonNull(response.body(Transfer.class)));
   }
 
   private Optional<Verdict> find(StepContext call, Payout payout) {
-    var response = http.get().uri("/transfers?reference={saga}", call.tx().value()).retrieve();
+    var response = http.get().uri("/transfers?reference={key}", call.key()).retrieve();
     return requireNonNull(response.body(Search.class)).match().map(Bank::verdictOf);
   }
 

@@ -107,7 +107,9 @@ final class EveryScriptTest {
 
   private static Ending limit(Script script, Evidence evidence, Kind kind) {
     boolean isExternal = evidence != Evidence.DEFAULT && evidence != Evidence.GUARDED;
-    if (isExternal && script.has(Resend.UNSEEN)) {
+    boolean refusesItself = script.has(Code.REFUSES) || script.has(Code.REFUSES_FIRST);
+    if (script.has(Resend.UNSEEN)
+        && (isExternal || (evidence == Evidence.DEFAULT && refusesItself))) {
       return Ending.LIMIT_UNSEEN_RESEND;
     }
     if (evidence == Evidence.NO_KEYS
@@ -118,7 +120,7 @@ final class EveryScriptTest {
     if (evidence == Evidence.DEFAULT
         && kind == Kind.PIVOT
         && script.has(InTheCall.KILL_IN_THE_CALL)
-        && script.has(Code.REFUSES_FIRST)) {
+        && (script.has(Code.REFUSES_FIRST) || (refusesItself && script.has(Event.WORK_FAILS)))) {
       return Ending.LIMIT_KILLED_PIVOT;
     }
     return script.has(Start.RESTORED) && script.has(Lookup.LOOKUP_LAGS)
