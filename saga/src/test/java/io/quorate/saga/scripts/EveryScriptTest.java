@@ -120,7 +120,7 @@ final class EveryScriptTest {
     if (evidence == Evidence.DEFAULT
         && kind == Kind.PIVOT
         && script.has(InTheCall.KILL_IN_THE_CALL)
-        && (script.has(Code.REFUSES_FIRST) || (refusesItself && script.has(Event.WORK_FAILS)))) {
+        && script.has(Code.REFUSES_FIRST)) {
       return Ending.LIMIT_KILLED_PIVOT;
     }
     return script.has(Start.RESTORED) && script.has(Lookup.LOOKUP_LAGS)

@@ -43,6 +43,7 @@ final class RemoteBarrier implements Party.Remote {
     return switch (event) {
       case UNREACHABLE -> new Response(ClientModel.NO_CONNECTION, null);
       case BUSY -> new Response(429, null);
+      case WORK_FAILS -> new Response(500, Receipt.ROLLED_BACK); // Perhaps before it reads the row.
       case DELAYED -> new Response(504, null);
       case REPLY_LOST -> {
         execute(phase, event);
@@ -62,9 +63,7 @@ final class RemoteBarrier implements Party.Remote {
       return new Response(409, Receipt.REFUSED);
     }
     if (ledger.of(phase) == 0) {
-      if (event == Event.WORK_FAILS) {
-        return new Response(500, Receipt.ROLLED_BACK);
-      } else if (event.isPoll()) {
+      if (event.isPoll()) {
         return new Response(425, null);
       }
       ledger = ledger.plus(phase);
