@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -93,6 +95,60 @@ class ChangedInputTest {
     var trip = trip().then(step("insert", booking -> booking.key = calls.incrementAndGet() / 101));
 
     assertParked(run(trip, 101), "insert");
+  }
+
+  /** Counts its copies. */
+  public static class Counted {
+    static final AtomicInteger INSTANCES = new AtomicInteger();
+
+    public long key;
+
+    public Counted() {
+      INSTANCES.incrementAndGet();
+    }
+  }
+
+  @Test
+  void an_input_that_encodes_to_its_stored_bytes_is_not_copied_for_each_step() {
+    var saga = SagaDefinition.named("trip", 1, JacksonCodecs.of(new JsonMapper(), Counted.class));
+    Set<Integer> instances = new HashSet<>();
+    Step.Work<Counted> read = (call, input) -> instances.add(Counted.INSTANCES.get());
+    for (String name : List.of("a", "b", "c")) {
+      saga = saga.then(Step.on(Counted.class).compensatable(name, read, read));
+    }
+    var definition = saga.build();
+
+    try (var sagas = TestSagas.open(definition)) {
+      assertDone(sagas.run(definition, new TxId("trip"), new Counted()));
+    }
+
+    assertThat(instances).hasSize(1);
+  }
+
+  /** Has a new ID after each decoding, so it never encodes to its stored bytes. */
+  public static class Generated {
+    private final UUID id = UUID.randomUUID();
+    public long key;
+
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public UUID getId() {
+      return id;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 7})
+  void an_input_with_a_generated_id_is_checked_too(long key) {
+    var insert = Step.on(Generated.class).pivot("insert", (call, input) -> input.key = key);
+    var saga =
+        SagaDefinition.named("trip", 1, JacksonCodecs.of(new JsonMapper(), Generated.class))
+            .then(insert)
+            .build();
+
+    try (var sagas = TestSagas.open(saga)) {
+      assertThat(sagas.run(saga, new TxId("trip"), new Generated()))
+          .isInstanceOf(key == 0 ? Outcome.Done.class : Outcome.Parked.class);
+    }
   }
 
   /** Has a property that differs whenever it is read. */
