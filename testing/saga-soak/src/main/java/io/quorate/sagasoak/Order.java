@@ -22,6 +22,8 @@ record Order(Kind kind, long number) {
     CANCELLED,
     /** Waits for a signal before the pivot. Only replicas have its definition. */
     SIGNALLED,
+    /** Waits for the reply to a request before the pivot. Only replicas have its definition. */
+    REPLIED,
     /** Polls in its second step for as long as the table {@code hold} has a row. */
     HELD,
     /** Like {@link #HELD}, but of a version of the definition that only replicas have. */

@@ -14,6 +14,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
@@ -58,6 +59,8 @@ final class OrderSaga {
           "create table effect (seq serial, tx text, step text, is_undo boolean, instance text,"
               + " version text)");
       Sql.execute(connection, "create table hold (id int)");
+      Sql.execute(connection, "create table request (tx varchar(40), reply_to text)");
+      Sql.execute(connection, "create index request_tx on request (tx)");
     }
   }
 
@@ -68,6 +71,27 @@ final class OrderSaga {
   /** Returns the definition of signalled orders. */
   SagaDefinition<String> signalled() {
     return ship(reserveAndCharge("signalled-order", 1).then(approval()));
+  }
+
+  /** Returns the definition of orders that wait for a reply, without a timeout in the soak test. */
+  SagaDefinition<String> replied() {
+    var quote =
+        Step.on(String.class)
+            .request("quote", Codec.bytes(), this::publish, (_, _, _) -> {})
+            .replyTimeout(Duration.ofDays(2));
+    return ship(reserveAndCharge("replied-order", 1).then(quote));
+  }
+
+  private void publish(StepContext context, String id) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      Sql.execute(connection, "insert into request values (?, ?)", id, context.key());
+    }
+  }
+
+  /** Returns the key of an order's request, once it has been published. */
+  Optional<String> requestOf(Order order) throws SQLException {
+    String query = "select reply_to from request where tx = '%s'".formatted(order);
+    return new Sql(database).strings(query).stream().findFirst();
   }
 
   /**
@@ -120,7 +144,7 @@ final class OrderSaga {
           return new Verdict.Ongoing(SLOW_STEP);
         }
       }
-      case PLAIN, REFUSED, UNDO_RETRIED, SIGNALLED -> {}
+      case PLAIN, REFUSED, UNDO_RETRIED, SIGNALLED, REPLIED -> {}
     }
     return apply(context, false);
   }

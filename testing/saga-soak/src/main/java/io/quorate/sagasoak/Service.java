@@ -1,6 +1,7 @@
 package io.quorate.sagasoak;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
@@ -8,8 +9,10 @@ import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +25,22 @@ final class Service {
   private final SagaDefinition<String> version1;
   private final SagaDefinition<String> version2;
   private final @Nullable SagaDefinition<String> signalled;
+  private final @Nullable SagaDefinition<String> replied;
+  private final OrderSaga orders;
   private final SagaCoordinator sagas;
 
   private Service(JoinableLog log, RuntimeConfig config, OrderSaga orders, boolean shares) {
     this.log = log;
+    this.orders = orders;
     version1 = orders.definition(1);
     version2 = orders.definition(2);
     if (shares) {
       signalled = orders.signalled();
-      sagas = SagaCoordinator.share(log, config, version1, version2, signalled);
+      replied = orders.replied();
+      sagas = SagaCoordinator.share(log, config, version1, version2, signalled, replied);
     } else {
       signalled = null;
+      replied = null;
       sagas = SagaCoordinator.join(log, config, version1);
     }
   }
@@ -57,6 +65,7 @@ final class Service {
               case "run" -> service.run(Order.parse(words.get(0)), Duration.parse(words.get(1)));
               case "cancel" -> service.cancel(Order.parse(words.get(0)));
               case "signal" -> service.signal(Order.parse(words.get(0)));
+              case "reply" -> service.reply(Order.parse(words.get(0)));
               case "open-transfers" -> transfers.open(words);
               case "transfer" -> transfers.run(words.get(0));
               default -> throw new IllegalArgumentException(verb + ": unknown request");
@@ -70,6 +79,7 @@ final class Service {
         switch (order.kind()) {
           case NEW_VERSION -> version2;
           case SIGNALLED -> Objects.requireNonNull(signalled);
+          case REPLIED -> Objects.requireNonNull(replied);
           default -> version1;
         };
     Status status = Status.of(sagas.run(saga, order.id(), order.toString(), wait));
@@ -83,6 +93,14 @@ final class Service {
   private Status signal(Order order) {
     sagas.signal(order.id(), OrderSaga.approval(), "approved");
     return Status.UNDECIDED;
+  }
+
+  /** Replies to the order's request, as the consumer of a broker would. */
+  private Object reply(Order order) throws SQLException {
+    Optional<String> key = orders.requestOf(order);
+    return key.isPresent() && sagas.reply(key.get(), new Verdict.Ok(new byte[0]))
+        ? Status.UNDECIDED
+        : Requests.FAILED + "not requested yet";
   }
 
   private Status cancel(Order order) throws ExecutionException, InterruptedException {
