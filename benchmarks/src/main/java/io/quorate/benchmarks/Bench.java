@@ -223,7 +223,7 @@ public final class Bench {
     Benchmark own = scenario.benchmark(quick);
     Benchmark benchmark = jars.isEmpty() ? own : own.alsoAgainst(jars);
     Schedule schedule = Selection.DEFAULT.schedule(benchmark, quick);
-    boolean takesTurns = scenario == SagaScenario.LIST;
+    boolean takesTurns = scenario != SagaScenario.HOT_KEY;
     return sideBySide(
         benchmark,
         quick,

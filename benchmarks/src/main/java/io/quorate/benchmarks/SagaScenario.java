@@ -3,6 +3,7 @@ package io.quorate.benchmarks;
 import io.quorate.benchmarks.kit.ListSubject;
 import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.kit.SagaWorkload;
+import io.quorate.benchmarks.kit.WakingSubject;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.Schedule;
@@ -10,6 +11,7 @@ import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.run.SubjectSpec.Site;
 import io.quorate.benchmarks.subjects.QuorateHotKey;
 import io.quorate.benchmarks.subjects.QuorateList;
+import io.quorate.benchmarks.subjects.QuorateWaking;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,11 @@ enum SagaScenario {
   /** One saga at a time, over a list of parallel items. */
   LIST("list"),
   /** Many sagas that compete for one semantic lock. */
-  HOT_KEY("hot-key");
+  HOT_KEY("hot-key"),
+  /** Sagas of three request steps, whose replies reach any replica. */
+  REPLY("reply"),
+  /** Sagas that wait for a signal, whose sender waits for the next step. */
+  CHECKOUT("checkout");
 
   private static final String SLOW_COMMITS =
       "PostgreSQL delays each fsync by 2 ms, as a synchronous standby would, so an append takes"
@@ -40,7 +46,8 @@ enum SagaScenario {
         .filter(each -> each.label.equals(label))
         .findFirst()
         .orElseThrow(() ->
-            new IllegalArgumentException("--workload: " + label + " (expected: list or hot-key)"));
+            new IllegalArgumentException(
+                "--workload: " + label + " (expected: list, hot-key, reply or checkout)"));
   }
 
   /** Returns the base name of the result file. */
@@ -52,6 +59,17 @@ enum SagaScenario {
     return switch (this) {
       case LIST -> list();
       case HOT_KEY -> hotKey(quick ? 80 : 500);
+      case REPLY ->
+          waking(
+              "sagas of three requests, each answered after 20 ms on a random replica",
+              "Latencies omit the three waits. DBOS's workflow runs on its caller's thread, and"
+                  + " each request is a step that is followed by recv.");
+      case CHECKOUT ->
+          waking(
+              "a signal on a random replica, and the wait for the saga's next step",
+              "Latencies begin with the signal, 20 ms after the saga's first step. Quorate's caller"
+                  + " then waits for the outcome. DBOS's calls send and getEvent, and does not"
+                  + " wait for the commit of the final status.");
     };
   }
 
@@ -88,6 +106,43 @@ enum SagaScenario {
                 + " instance. Quorate's items are steps of one saga on one replica.",
             "Commits are the writing transactions of the whole server during a list, including"
                 + " those of the warm-up and the heartbeats of waiting subjects."));
+  }
+
+  private Benchmark waking(String title, String difference) {
+    List<SubjectSpec> subjects = new ArrayList<>();
+    List<Comparison> pairs = new ArrayList<>();
+    for (Site site : List.of(Site.DISTANT, Site.LOCAL)) {
+      for (int replicas : List.of(3, 1)) {
+        String group = replicas == 1 ? "1 replica: " : replicas + " replicas: ";
+        Map<String, String> options =
+            Map.of(WakingSubject.JOB, name(), SagaWorkload.REPLICAS, String.valueOf(replicas));
+        SubjectSpec ours =
+            SubjectSpec.ours(group + "Quorate", QuorateWaking.class, options).onPostgres().at(site);
+        SubjectSpec dbos =
+            SubjectSpec.peer(
+                    group + Catalog.DBOS_NAME,
+                    "dbos",
+                    "io.quorate.benchmarks.peers.dbos.DbosWaking",
+                    options)
+                .onPostgres()
+                .at(site);
+        subjects.addAll(List.of(ours, dbos));
+        pairs.add(new Comparison(ours.name(), dbos.name(), Benchmark.Figure.P50));
+      }
+    }
+    List<Load> loads = List.of(Load.platform(1), Load.platform(16));
+    return new Benchmark(
+        result(),
+        title,
+        "sagas",
+        subjects,
+        pairs,
+        new Schedule(30, 30, loads, Duration.ofSeconds(40), Duration.ofMillis(200)),
+        List.of(
+            difference,
+            "Replicas and DBOS instances share one JVM, and each has its own connection pool. DBOS"
+                + " wakes its workflows through LISTEN and NOTIFY.",
+            "Commits are the writing transactions of the whole server during the measured turns."));
   }
 
   private Benchmark hotKey(int orders) {

@@ -205,7 +205,7 @@ final class CatalogTest {
           jmh --loads=1      | --subjects, --loads, --turns: with jmh (expected: a benchmark that runs in turns)
           mysql --subjects=( | --subjects: ( (expected: a regular expression found in one of: Seata saga engine 2.6.0; Quorate, JDBC log, EVERY_STEP)
           mysql --subjects=x | --subjects: x (expected: a regular expression found in one of: Seata saga engine 2.6.0; Quorate, JDBC log, EVERY_STEP)
-          saga --workload=x  | --workload: x (expected: list or hot-key)
+          saga --workload=x  | --workload: x (expected: list, hot-key, reply or checkout)
           tx --workload=list | --workload: with other arguments (expected: saga, --quick and --against only)
           saga --workload=list --loads=4 | --workload: with other arguments (expected: saga, --quick and --against only)
           saga --fast        | --fast: unknown option

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(300)
 final class SagaScenarioTest {
@@ -59,6 +61,21 @@ final class SagaScenarioTest {
     }
     // A list needs its first record, and at least one commit for each of its two waves.
     assertThat(value(report, "parallelism 64: Quorate", "commits@1")).isGreaterThanOrEqualTo(0.03);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REPLY", "CHECKOUT"})
+  @Tag("extended")
+  void a_saga_that_is_woken_reports_its_commits(SagaScenario scenario) throws Exception {
+    String subject = "3 replicas: Quorate";
+    Benchmark ours = scenario.benchmark(true).only(each -> each.name().equals(subject));
+    Schedule brief = new Schedule(2, 0, List.of(Load.platform(1)), Duration.ZERO, Duration.ZERO);
+    Report report;
+    try (ProcessGroup processes = ProcessGroup.guarded()) {
+      report = report(ours, sideBySide(processes).run(ours, brief));
+    }
+    // Its start, a release and a claim each need one.
+    assertThat(value(report, subject, "commits@1")).isGreaterThanOrEqualTo(3);
   }
 
   @Test

@@ -33,6 +33,8 @@ public record Benchmark(
   public enum Figure {
     /** Units of work per second. */
     THROUGHPUT("throughput"),
+    /** The median latency. */
+    P50("p50"),
     /** The subject's CPU time per unit of work. */
     CPU("cpu"),
     /** The server's CPU time per unit of work. */
@@ -57,6 +59,7 @@ public record Benchmark(
     private double of(Sample sample) {
       return switch (this) {
         case THROUGHPUT -> sample.perSecond();
+        case P50 -> sample.p50Nanos() / 1e3;
         case CPU -> sample.cpuMicrosEach();
         case SERVER_CPU -> sample.serverCpuMicrosEach();
       };
@@ -191,7 +194,8 @@ public record Benchmark(
 
   /** Returns this benchmark with its peers, and with the subjects and pairs of {@link #against}. */
   public Benchmark alsoAgainst(List<Path> jars) {
-    Benchmark versions = against(jars, Figure.THROUGHPUT);
+    Benchmark versions =
+        against(jars, comparisons.isEmpty() ? Figure.THROUGHPUT : comparisons.getFirst().figure());
     return new Benchmark(
         name,
         title,

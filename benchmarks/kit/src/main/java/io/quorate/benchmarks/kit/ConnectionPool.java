@@ -3,6 +3,7 @@ package io.quorate.benchmarks.kit;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
@@ -42,6 +43,16 @@ public final class ConnectionPool implements AutoCloseable {
     try (Connection connection = borrow();
         Statement statement = connection.createStatement()) {
       statement.execute(script);
+    }
+  }
+
+  /** Returns PostgreSQL's next transaction ID. It assigns one only to a transaction that writes. */
+  long nextTransactionId() throws SQLException {
+    try (Connection connection = borrow();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("select pg_snapshot_xmax(pg_current_snapshot())")) {
+      row.next();
+      return Long.parseLong(row.getString(1));
     }
   }
 

@@ -2,10 +2,6 @@ package io.quorate.benchmarks.kit;
 
 import static java.util.Objects.requireNonNull;
 
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -56,20 +52,10 @@ public abstract class ListSubject implements Subject {
   @Override
   @SuppressWarnings("NonAtomicVolatileUpdate") // There is one caller at a time.
   public final void run(long n) throws Exception {
-    long before = nextTransactionId();
+    long before = pool.nextTransactionId();
     runList("list-" + n);
-    commits += nextTransactionId() - before;
+    commits += pool.nextTransactionId() - before;
     lists++;
-  }
-
-  /** PostgreSQL assigns an ID only to a transaction that writes. */
-  private long nextTransactionId() throws SQLException {
-    try (Connection connection = pool.borrow();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("select pg_snapshot_xmax(pg_current_snapshot())")) {
-      row.next();
-      return Long.parseLong(row.getString(1));
-    }
   }
 
   @Override

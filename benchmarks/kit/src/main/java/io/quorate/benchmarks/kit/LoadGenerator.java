@@ -47,6 +47,7 @@ final class LoadGenerator {
   private final Duration grace;
   private final @Nullable ProposalDriver proposals;
   private final AtomicLong nextUnit = new AtomicLong();
+  private final AtomicLong waitedNanos = new AtomicLong();
 
   /** Reused, so that it does not count as the subject's allocation. */
   private final Histogram latencies =
@@ -122,6 +123,7 @@ final class LoadGenerator {
     long idleNanos = System.nanoTime() - idleSince;
     server = CpuTimes.server(database);
     warmUp(load, warmup);
+    subject.beforeTurn();
     CpuTimes serverBefore = CpuTimes.of(server);
     CpuTimes childrenBefore = CpuTimes.of(children);
     CpuTimes compilersBefore = CpuTimes.ofCompilers(subjectProcesses);
@@ -135,6 +137,7 @@ final class LoadGenerator {
     long serverCpuNanos =
         database == null ? childrenNanos : CpuTimes.of(server).since(serverBefore);
     Histogram latency = completed.latency();
+    subject.afterTurn(load, latency.getTotalCount());
     return new Sample(
         load,
         latency.getTotalCount(),
@@ -146,7 +149,7 @@ final class LoadGenerator {
         cpuNanos + (childrenNanos == Sample.NOT_MEASURED ? 0 : childrenNanos),
         serverCpuNanos,
         allocatedBefore < 0 ? Sample.NOT_MEASURED : allocatedBytes,
-        Math.round(latency.getMean() * latency.getTotalCount()),
+        Math.round(latency.getMean() * latency.getTotalCount()) + waitedNanos.get(),
         compileNanos,
         idleCpuNanos,
         idleNanos);
@@ -154,6 +157,7 @@ final class LoadGenerator {
 
   private Completed run(Load load, Duration duration) throws Exception {
     latencies.reset();
+    waitedNanos.set(0);
     return switch (load) {
       case Load.Callers callers -> runCallers(callers, duration);
       case Load.Cold cold -> runSequentially(cold.units());
@@ -233,9 +237,12 @@ final class LoadGenerator {
       start.await();
       long begin = System.nanoTime();
       do {
-        subject.run(nextUnit.getAndIncrement());
+        long waited = subject.runWithWaits(nextUnit.getAndIncrement());
         long end = System.nanoTime();
-        latencies.recordValue(Completed.recordable(end - begin));
+        latencies.recordValue(Completed.recordable(end - begin - waited));
+        if (waited > 0) {
+          waitedNanos.addAndGet(waited);
+        }
         begin = end;
       } while (begin < deadline[0] && failure.get() == null);
     } catch (Throwable failed) {

@@ -22,6 +22,21 @@ public interface Subject extends AutoCloseable {
   void run(long n) throws Exception;
 
   /**
+   * Works like {@link #run}, and returns the nanoseconds that do not count towards the unit's
+   * latency, such as the time for which it has waited for another party.
+   */
+  default long runWithWaits(long n) throws Exception {
+    run(n);
+    return 0;
+  }
+
+  /** Called before the measured part of a turn. Not measured. */
+  default void beforeTurn() throws Exception {}
+
+  /** Called after the measured part of a turn, with its number of units. Not measured. */
+  default void afterTurn(Load load, long units) throws Exception {}
+
+  /**
    * Checks the stored effects after the last {@code run}, and throws if they are wrong, which
    * discards the subject's results. Not measured.
    *
