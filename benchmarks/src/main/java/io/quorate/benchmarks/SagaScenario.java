@@ -68,7 +68,7 @@ enum SagaScenario {
           waking(
               "a signal on a random replica, and the wait for the saga's next step",
               "Latencies begin with the signal, 20 ms after the saga's first step. Quorate's caller"
-                  + " then waits for the outcome. DBOS's calls send and getEvent, and does not"
+                  + " then calls result. DBOS's calls send and getEvent, and does not"
                   + " wait for the commit of the final status.");
     };
   }

@@ -14,7 +14,9 @@ import io.quorate.saga.SagaBuilder;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
+import io.quorate.saga.StepOutcome;
 import io.quorate.saga.Steps;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,6 +24,7 @@ import java.util.List;
 public final class QuorateWaking extends WakingSubject {
   private final Steps<String> steps = Step.on(String.class);
   private final Step<String, String> card = steps.await("card", String.class);
+  private final Step<String, Void> pay = steps.pivot("pay", (_, _) -> pay());
   private final List<JdbcTransactionLog> logs = new ArrayList<>();
   private final List<SagaCoordinator> replicas = new ArrayList<>();
   private final SagaDefinition<String> saga;
@@ -51,13 +54,16 @@ public final class QuorateWaking extends WakingSubject {
     return SagaDefinition.named("checkout", 1, String.class)
         .then(steps.compensatable("hold", (call, id) -> publish(id, call.key()), (_, _) -> {}))
         .then(card)
-        .then(steps.pivot("pay", (_, _) -> pay()))
+        .then(pay)
         .build();
   }
 
   @Override
   protected void runRequests(int replica, String id) throws LogFullException {
-    awaitDone(replica, id);
+    Outcome<?> outcome = replicas.get(replica).run(saga, new TxId(id), id);
+    if (!(outcome instanceof Outcome.Done<?>)) {
+      throw new IllegalStateException("%s: %s (expected: done)".formatted(id, outcome));
+    }
   }
 
   @Override
@@ -71,15 +77,11 @@ public final class QuorateWaking extends WakingSubject {
   }
 
   @Override
-  protected void sendCard(int replica, String id) throws LogFullException {
+  protected void sendCard(int replica, String id) {
     replicas.get(replica).signal(new TxId(id), card, "4242");
-    awaitDone(replica, id);
-  }
-
-  private void awaitDone(int replica, String id) throws LogFullException {
-    Outcome<?> outcome = replicas.get(replica).run(saga, new TxId(id), id);
-    if (!(outcome instanceof Outcome.Done<?>)) {
-      throw new IllegalStateException("%s: %s (expected: done)".formatted(id, outcome));
+    StepOutcome<?> paid = replicas.get(replica).result(new TxId(id), pay, Duration.ofMinutes(1));
+    if (!(paid instanceof StepOutcome.Succeeded<?>)) {
+      throw new IllegalStateException("%s: %s (expected: a success)".formatted(id, paid));
     }
   }
 
