@@ -15,7 +15,7 @@ export const QUERIES: Both<Record<string, string>> = {
     'saga vs tcc': 'docs/choosing-a-transaction.md#saga-vs-tcc-vs-two-phase-commit',
     'monthly subscription': 'docs/recipes.md#subscriptions',
     'send a reminder': 'docs/recipes.md#reminders-and-escalation',
-    'payment page url': 'docs/recipes.md#an-early-result',
+    'payment page url': 'docs/spring/approvals.md#respond-before-the-saga-ends',
     'batch cursor': 'docs/recipes.md#a-batch-with-a-cursor',
     'child saga': 'docs/recipes.md#schedules-and-child-sagas',
     'fifo per account': 'docs/recipes.md#ordering-by-key',
@@ -65,7 +65,7 @@ export const QUERIES: Both<Record<string, string>> = {
   zh: {
     自动续费: 'docs/recipes.md#subscriptions',
     催办: 'docs/recipes.md#reminders-and-escalation',
-    提前返回结果: 'docs/recipes.md#an-early-result',
+    提前返回结果: 'docs/spring/approvals.md#respond-before-the-saga-ends',
     游标批处理: 'docs/recipes.md#a-batch-with-a-cursor',
     脑裂: 'raft/README.md#network-partitions-and-split-brain',
     'split brain': 'raft/README.md#network-partitions-and-split-brain',

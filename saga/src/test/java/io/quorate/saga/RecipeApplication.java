@@ -59,13 +59,11 @@ final class RecipeApplication extends Recipes {
         "create table subscriptions (id bigint, active boolean, due timestamp with time zone,"
             + " attempt int)");
     sql("insert into subscriptions values (1, true, ?, 0)", now());
-    sql("create table orders (id varchar(50), url varchar(50))");
-    sql("insert into orders values ('7', null)");
     sql("create table batch (id bigint primary key)");
     sql("insert into batch select * from generate_series(1, " + rows + ")");
   }
 
-  /** Opens a payment session, publishes its URL, and ships once the order is approved. */
+  /** Opens a payment session, and ships once the order is approved. */
   SagaDefinition<String> order() {
     Step<String, String> session =
         steps.compensatable(
@@ -78,7 +76,6 @@ final class RecipeApplication extends Recipes {
             (call, order, url) -> once("closeSession", call, order));
     return SagaDefinition.named("order", 1, String.class)
         .then(session)
-        .then(publish(session))
         .then(ask())
         .then(approval)
         .then(steps.pivot("ship", (call, order) -> once("ship", call, order)))
@@ -92,10 +89,6 @@ final class RecipeApplication extends Recipes {
   /** Returns the subjects of a method's effects, oldest first. */
   List<String> effects(String method) throws SQLException {
     return sql("select subject from effects where kind = ? order by n", method);
-  }
-
-  @Nullable String paymentUrl() throws SQLException {
-    return sql("select url from orders").getFirst();
   }
 
   @Override
@@ -135,11 +128,6 @@ final class RecipeApplication extends Recipes {
   @Override
   void escalate(StepContext call, String order) {
     once("escalate", call, order);
-  }
-
-  @Override
-  void setPaymentUrl(String order, @Nullable String url) throws SQLException {
-    observed("setPaymentUrl", "update orders set url = ? where id = ?", url, order);
   }
 
   @Override

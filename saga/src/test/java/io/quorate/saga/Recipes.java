@@ -8,7 +8,6 @@ import io.quorate.core.tx.log.LogFullException;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The programs that {@code docs/recipes.md} prints. The abstract methods are the application's. */
 abstract class Recipes {
@@ -71,15 +70,6 @@ abstract class Recipes {
 
   // #endregion
 
-  // #region recipe-early-result
-  Step<String, Void> publish(Step<String, String> session) {
-    Step.Work<String> show = (call, order) -> setPaymentUrl(order, call.result(session));
-    Step.Work<String> hide = (call, order) -> setPaymentUrl(order, null);
-    return steps.compensatable("publish", show, hide).unchecked();
-  }
-
-  // #endregion
-
   // #region recipe-batch
   record Page(String run, long after) {
     TxId id() {
@@ -125,8 +115,6 @@ abstract class Recipes {
   abstract void remind(StepContext call, String order);
 
   abstract void escalate(StepContext call, String order);
-
-  abstract void setPaymentUrl(String order, @Nullable String url) throws SQLException;
 
   abstract List<Long> idsAfter(long after, int limit) throws SQLException;
 

@@ -110,7 +110,6 @@ final class RecipesOnReplicasTest {
         survivor.sagas.operator().moveTimer(reminders, timer, Instant.EPOCH, "test", "days later");
       }
       await().until(() -> !app.effects("escalate").isEmpty());
-      assertThat(app.paymentUrl()).isEqualTo("https://pay.example/7");
       survivor.sagas.signal(ORDER, app.approval, "yes");
       await().until(() -> app.sql("select tx from tx_head").isEmpty());
 

@@ -196,18 +196,17 @@ final class RecipesTest {
   }
 
   static Stream<Arguments> orderFaults() {
-    return faults("openSession", "setPaymentUrl", "remind", "escalate");
+    return faults("openSession", "remind", "escalate");
   }
 
   @ParameterizedTest
   @MethodSource("orderFaults")
-  void an_order_publishes_its_url_and_sends_each_mail_once(String method, Moment moment)
-      throws Exception {
+  void an_order_sends_each_mail_once(String method, Moment moment) throws Exception {
     fail(method, moment);
     test.run(app.order(), ORDER, "7");
     test.advance(ofHours(1));
     test.run(app.order(), ORDER, "7");
-    assertThat(app.paymentUrl()).isEqualTo("https://pay.example/7");
+    assertThat(app.effects("openSession")).containsExactly("7");
 
     test.advance(ofDays(6));
 
@@ -248,15 +247,8 @@ final class RecipesTest {
 
   /** The failing method holds the order in its step. Without one, it waits for its approval. */
   @ParameterizedTest
-  @CsvSource({
-    "openSession, BEFORE",
-    "openSession, AFTER",
-    "setPaymentUrl, BEFORE",
-    "setPaymentUrl, AFTER",
-    "sagas, BEFORE",
-    "none, BEFORE"
-  })
-  void an_order_that_is_cancelled_in_any_step_has_no_url_and_sends_no_mail(
+  @CsvSource({"openSession, BEFORE", "openSession, AFTER", "sagas, BEFORE", "none, BEFORE"})
+  void an_order_that_is_cancelled_in_any_step_closes_its_session_and_sends_no_mail(
       String method, Moment moment) throws Exception {
     fail(method, moment);
     test.run(app.order(), ORDER, "7");
@@ -264,7 +256,6 @@ final class RecipesTest {
     test.advance(ofDays(10));
 
     assertThat(test.outcome(ORDER)).isInstanceOf(Outcome.Undone.class);
-    assertThat(app.paymentUrl()).isNull();
     assertThat(app.effects("closeSession")).isEqualTo(app.effects("openSession"));
     assertThat(app.effects("remind")).isEmpty();
     assertThat(app.effects("escalate")).isEmpty();
