@@ -183,6 +183,25 @@ class ChangedInputTest {
     return seats;
   }
 
+  public static class Row {
+    public long key;
+    public Set<Seat> seats = seats();
+  }
+
+  /** About one of six decoded sets has the stored order by chance. */
+  @Test
+  void a_set_without_an_order_hides_no_change() {
+    var saga =
+        SagaDefinition.named("trip", 1, JacksonCodecs.of(new JsonMapper(), Row.class))
+            .then(Step.on(Row.class).pivot("insert", (call, row) -> row.key = 7))
+            .build();
+    try (var sagas = TestSagas.open(saga)) {
+      for (int n = 0; n < 200; n++) {
+        assertParked(sagas.run(saga, new TxId("trip-" + n), new Row()), "insert");
+      }
+    }
+  }
+
   /** Advances with every third reading, so that two encodings in a row often agree. */
   private static final AtomicInteger READINGS = new AtomicInteger();
 
