@@ -223,11 +223,8 @@ final class ResultPages {
     Conditions conditions = origin.conditions();
     if (conditions == null) {
       facts.add("load before " + PageTables.figure(machine.loadBefore()));
-    } else {
-      facts.add("CPU busy before " + Math.round(conditions.busyPercent()) + " %");
-      if (conditions.turns() > 0) {
-        facts.add(conditions.turns() + " paired turns");
-      }
+    } else if (conditions.turns() > 0) {
+      facts.add(conditions.turns() + " paired turns");
     }
     facts.add("[`%s.json`](results/%s.json)".formatted(name, name));
     return words.translated(String.join(" · ", facts));

@@ -109,14 +109,12 @@ final class Checkout {
   }
 
   String hold(Sagas sagas, String order) {
-    // #region recipe-card-hold
     sagas.start(hold, order, order);
     return switch (sagas.result(order, open, Duration.ofSeconds(5))) {
       case StepOutcome.Succeeded<?> _ -> "held";
       case StepOutcome.Undone<?> _ -> "taken";
       default -> "pending";
     };
-    // #endregion
   }
 
   String pay(Sagas sagas, Card card) {
