@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -241,6 +242,35 @@ class ChangedInputTest {
       for (int n = 0; n < 200; n++) {
         assertDone(sagas.run(saga, new TxId("trip-" + n), type.getConstructor().newInstance()));
       }
+    }
+  }
+
+  /** Its clock ticks at one chosen reading. */
+  public static class TickingOnce {
+    static final AtomicInteger UNTIL_TICK = new AtomicInteger();
+
+    public Set<Seat> seats = new HashSet<>();
+
+    public TickingOnce() {
+      IntStream.range(0, 5).forEach(_ -> seats.addAll(seats()));
+    }
+
+    public int getNow() {
+      return UNTIL_TICK.decrementAndGet() > 0 ? 0 : 1;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4, 5, 6})
+  void a_tick_during_the_check_is_no_change(int reading) {
+    var saga =
+        SagaDefinition.named("trip", 1, JacksonCodecs.of(new JsonMapper(), TickingOnce.class))
+            .then(Step.on(TickingOnce.class).pivot("read", (call, input) -> {}))
+            .build();
+    TickingOnce.UNTIL_TICK.set(reading);
+
+    try (var sagas = TestSagas.open(saga)) {
+      assertDone(sagas.run(saga, new TxId("trip"), new TickingOnce()));
     }
   }
 

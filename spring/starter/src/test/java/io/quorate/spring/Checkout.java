@@ -14,7 +14,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** The recipe "Try another card" of {@code docs/recipes.md}. */
 final class Checkout {
   /** One of a customer's attempts to pay for an order. */
-  public record Card(String order, int number, String token) {}
+  public record Card(String order, int attempt, String token) {}
 
   /** The rows of the orders. */
   static class Orders {
@@ -118,7 +118,7 @@ final class Checkout {
   }
 
   String pay(Sagas sagas, Card card) {
-    String id = card.order() + "/" + card.number();
+    String id = card.order() + "/" + card.attempt();
     sagas.start(payment, id, card);
     return switch (sagas.result(id, pay, Duration.ofSeconds(5))) {
       case StepOutcome.Succeeded<?> _ -> "paid";
