@@ -37,6 +37,9 @@ public final class Substitution implements ClassHolderTransformer {
   private static final Set<String> SKIPPED =
       Set.of(
           "java.lang.Thread.onSpinWait",
+          "org.slf4j.MDC.get",
+          "org.slf4j.MDC.put",
+          "org.slf4j.MDC.remove",
           // A log message. In TeaVM 0.16, its "%%" consumes an argument.
           "io.quorate.resilience.Breaker.failureRates",
           "io.quorate.resilience.RetryList.of",
