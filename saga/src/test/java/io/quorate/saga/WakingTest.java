@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -23,10 +24,13 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reply or a signal wakes a saga that another replica has released, on PostgreSQL. */
 @Tag("integration")
@@ -37,7 +41,10 @@ final class WakingTest {
 
   /** Periodic polls depend on the elapsed time, not on the work. */
   private static final RuntimeConfig QUIET =
-      Replicas.CONFIG.withLease(Duration.ofHours(1)).withPollInterval(Duration.ofMinutes(1));
+      Replicas.CONFIG
+          .withLease(Duration.ofHours(1))
+          .withPollInterval(Duration.ofMinutes(1))
+          .withEvictAfter(Duration.ZERO);
 
   private final HikariDataSource database =
       Replicas.prepare(
@@ -186,12 +193,23 @@ final class WakingTest {
     assertThat(requests.take().branch()).isEqualTo("ship");
   }
 
-  @Test
-  void a_signal_that_finds_a_due_timer_takes_an_ordinary_claim() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_signal_that_finds_a_due_timer_or_retry_takes_an_ordinary_claim(boolean isTimer)
+      throws Exception {
+    var calls = new AtomicInteger();
+    Step.Call<String> pack =
+        (_, _) -> calls.incrementAndGet() == 1 ? new Verdict.Unknown("busy") : OK;
+    Duration delay = Duration.ofSeconds(3);
     var saga =
         SagaDefinition.named("order", 1, String.class)
             .step(card)
-            .step(steps.sleep("pack", Duration.ofSeconds(3)))
+            .step(
+                isTimer
+                    ? steps.sleep("pack", delay)
+                    : steps
+                        .compensatableCall("pack", Codec.nothing(), pack, (_, _, _) -> OK)
+                        .retry(new Retry(delay, delay, 3, /* jitter= */ 0)))
             .build();
     Instance owner = startQuiet(saga);
     Instance other = startQuiet(saga);
@@ -204,8 +222,8 @@ final class WakingTest {
 
     other.sagas().signal(id, card, "4242");
 
-    assertThat(other.sagas().outcome(id)).containsInstanceOf(Outcome.Done.class);
     assertThat(sent).anyMatch(DatabaseLink::isClaim);
+    assertThat(other.sagas().run(saga, id, "lamp")).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
