@@ -8,6 +8,6 @@ class RestClientCheckoutTest extends CheckoutTest {
   /** Callers get the exception's class, without the provider's response. */
   @Override
   String declineReason() {
-    return "org.springframework.web.client.HttpClientErrorException";
+    return "HTTP 402";
   }
 }
